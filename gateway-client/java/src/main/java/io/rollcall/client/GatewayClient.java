@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -56,15 +57,20 @@ public final class GatewayClient implements AutoCloseable {
     private final RetryingCalls calls;
     private final Reads reads;
     private final Runnable stopRenewals;
+    private final Supplier<PeerTls> peerTls;
     private final CopyOnWriteArrayList<NodeSession> sessions = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<ClusterMember> members = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
-        this(identity, pool, limits, () -> {});
+        this(identity, pool, limits, () -> {}, () -> {
+            throw new IllegalStateException("peer TLS needs credentials, but this client connects in plain text");
+        });
     }
 
-    GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits, Runnable stopRenewals) {
+    GatewayClient(
+            SpiffeId identity, ChannelPool pool, CallLimits limits, Runnable stopRenewals, Supplier<PeerTls> peerTls) {
+        this.peerTls = peerTls;
         this.stopRenewals = stopRenewals;
         this.identity = identity;
         this.pool = pool;
@@ -93,6 +99,16 @@ public final class GatewayClient implements AutoCloseable {
     /** Returns the node id in the client's certificate, or empty for an operator or a reader. */
     public OptionalInt nodeId() {
         return identity.nodeId();
+    }
+
+    /**
+     * Returns mutual TLS for connections between this client and the nodes of its namespace. The namespace's CAs are
+     * read from {@code bundle.pem} in the certificate's directory.
+     *
+     * @throws CredentialsException if that file cannot be used, or a node's certificate is not valid for a server
+     */
+    public PeerTls peerTls() {
+        return peerTls.get();
     }
 
     /**

@@ -211,8 +211,9 @@ public final class GatewayClientBuilder {
         SpiffeId identity = first.identity();
         Supplier<TlsDialer> latest = reloading(files, () -> reader.apply(files).requireIdentity(identity));
         AtomicReference<TlsDialer> active = new AtomicReference<>(first);
-        Supplier<Dialer> dialers = () -> active.updateAndGet(current -> preferValid(latest.get(), current));
-        return new GatewayClient(identity, pool(targets, identity, files, dialers), limits);
+        Supplier<TlsDialer> dialers = () -> active.updateAndGet(current -> preferValid(latest.get(), current));
+        Supplier<PeerTls> peerTls = () -> PeerTls.read(files.certificate(), dialers);
+        return new GatewayClient(identity, pool(targets, identity, files, dialers::get), limits, () -> {}, peerTls);
     }
 
     /** A new certificate replaces a valid one only once it is valid too, which can happen without a change of a file. */
@@ -228,7 +229,7 @@ public final class GatewayClientBuilder {
         renewer.renewIfInvalid();
         SpiffeId identity = reader.apply(renewer.state().files()).identity();
         List<Target> addresses = targets.isEmpty() ? parse(renewer.state().targets()) : targets;
-        Supplier<Dialer> dialers = reloading(files, () -> {
+        Supplier<EnrolledDialer> dialers = reloading(files, () -> {
             EnrollmentState state = directory.state();
             NodeCredentials issued = new NodeCredentials(
                     state.files().certificate(),
@@ -239,7 +240,7 @@ public final class GatewayClientBuilder {
                     explicit.isEmpty() ? TargetOrder.order(parse(state.targets()), identity.uri()) : List.of();
             return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, announced, renewer);
         });
-        ChannelPool pool = pool(addresses, identity, files, dialers);
+        ChannelPool pool = pool(addresses, identity, files, dialers::get);
         renewer.start(
                 new RenewalListener() {
                     @Override
@@ -249,7 +250,9 @@ public final class GatewayClientBuilder {
                     }
                 },
                 false);
-        GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close);
+        Supplier<PeerTls> peerTls =
+                () -> PeerTls.read(files.certificate(), () -> dialers.get().tls());
+        GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close, peerTls);
         renewer.checkForUpdates(client::report);
         return client;
     }

@@ -41,6 +41,24 @@ record SpiffeId(String uri, String namespace, OptionalInt nodeId, boolean isEphe
                 isEphemeral);
     }
 
+    /** Returns whether both identities have the same trust domain and namespace. */
+    boolean sharesNamespaceWith(SpiffeId other) {
+        return prefix().equals(other.prefix());
+    }
+
+    /** Returns the URI of an identity in the same namespace, such as {@code reader/prometheus}. */
+    String uriOf(String identity) {
+        if (!PATTERN.matcher(prefix() + identity).matches()) {
+            throw new IllegalArgumentException(
+                    "invalid identity '" + identity + "' (expected: node/ID, operator/NAME or reader/NAME)");
+        }
+        return prefix() + identity;
+    }
+
+    private String prefix() {
+        return uri.replaceFirst("[^/]+/[^/]+$", "");
+    }
+
     /** @param file the file that the certificate was read from, for error messages */
     static SpiffeId of(X509Certificate certificate, Path file) {
         Collection<List<?>> names;

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.pem.CertificateChain;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class TlsDialer implements Dialer {
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final SpiffeId identity;
+    private final PrivateKeyEntry key;
     private final Validity certificate;
     private final NodeCredentials files;
     private final SslContext tls;
@@ -47,6 +49,7 @@ final class TlsDialer implements Dialer {
 
     private TlsDialer(
             SpiffeId identity,
+            PrivateKeyEntry key,
             Validity certificate,
             NodeCredentials files,
             SslContext tls,
@@ -55,6 +58,7 @@ final class TlsDialer implements Dialer {
             CallLimits limits,
             List<ClientInterceptor> interceptors) {
         this.identity = identity;
+        this.key = key;
         this.certificate = certificate;
         this.files = files;
         this.tls = tls;
@@ -96,7 +100,16 @@ final class TlsDialer implements Dialer {
                     .keyStoreType("JKS")
                     .trustManager(GatewayTrustManager.of(CredentialFile.certificates(files.caCertificates())))
                     .build();
-            return new TlsDialer(identity, certificate, files, tls, token, serverName, limits, interceptors);
+            return new TlsDialer(
+                    identity,
+                    new PrivateKeyEntry(key, chain),
+                    certificate,
+                    files,
+                    tls,
+                    token,
+                    serverName,
+                    limits,
+                    interceptors);
         } catch (SSLException e) {
             throw new CredentialsException("cannot use " + files.certificate() + " for TLS: " + e.getMessage(), e);
         }
@@ -129,6 +142,10 @@ final class TlsDialer implements Dialer {
 
     SpiffeId identity() {
         return identity;
+    }
+
+    PrivateKeyEntry key() {
+        return key;
     }
 
     @Override

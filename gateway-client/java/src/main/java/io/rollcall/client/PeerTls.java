@@ -1,0 +1,125 @@
+package io.rollcall.client;
+
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Mutual TLS between the nodes of one namespace, with a client's credentials. A peer is identified by its SPIFFE ID
+ * (X509-SVID §2), so host names are not checked.
+ *
+ * <pre>{@code
+ * PeerTls tls = client.peerTls();
+ * SSLServerSocket server = (SSLServerSocket) tls.sslContext().getServerSocketFactory().createServerSocket(5000);
+ * server.setNeedClientAuth(true);
+ * Socket socket = tls.onlyNode(node.id()).sslContext().getSocketFactory().createSocket(node.host(), node.port());
+ * }</pre>
+ *
+ * <p>Each handshake uses the latest usable files, even after the client is closed, and never contacts the gateway. A
+ * revoked certificate is therefore accepted until it expires, and open connections are not checked again.
+ *
+ * <p>This class is immutable. It and the objects that it returns are thread-safe.
+ */
+public final class PeerTls {
+    private final SpiffeId own;
+    private final PeerKeyManager keys;
+    private final Supplier<X509TrustManager> authorities;
+    private final Predicate<SpiffeId> isAllowed;
+
+    private PeerTls(
+            SpiffeId own, PeerKeyManager keys, Supplier<X509TrustManager> authorities, Predicate<SpiffeId> isAllowed) {
+        this.own = own;
+        this.keys = keys;
+        this.authorities = authorities;
+        this.isAllowed = isAllowed;
+    }
+
+    /** @param credentials returns the credentials that the client currently presents to the gateway */
+    static PeerTls read(Path certificate, Supplier<TlsDialer> credentials) {
+        TlsDialer current = credentials.get();
+        if (current.identity().nodeId().isPresent()) {
+            PeerKeyManager.requireServerPurpose((X509Certificate) current.key().getCertificate(), certificate);
+        }
+        Path bundle = certificate.resolveSibling(EnrollmentDirectory.BUNDLE);
+        return new PeerTls(
+                current.identity(),
+                new PeerKeyManager(() -> credentials.get().key()),
+                new ReloadingSupplier<>(List.of(bundle), () -> PeerTrustManager.readAuthorities(bundle)),
+                peer -> peer.nodeId().isPresent());
+    }
+
+    /**
+     * Parses an adapter's setting {@code peer-tls}, which is false if it is null.
+     *
+     * @throws IllegalArgumentException unless the value is {@code true} or {@code false}, so that a typo cannot
+     *     disable TLS
+     */
+    public static boolean parseSetting(@Nullable String value) {
+        if (value != null && !value.matches("true|false")) {
+            throw new IllegalArgumentException("peer-tls: '" + value + "' (expected: true or false)");
+        }
+        return Boolean.parseBoolean(value);
+    }
+
+    /**
+     * Returns a copy that also accepts these identities of the namespace.
+     *
+     * @param identities such as {@code reader/prometheus} or {@code operator/ana}
+     * @throws IllegalArgumentException if an identity has another form
+     */
+    public PeerTls allowing(String... identities) {
+        List<String> uris = Stream.of(identities).map(own::uriOf).toList();
+        return new PeerTls(own, keys, authorities, isAllowed.or(peer -> uris.contains(peer.uri())));
+    }
+
+    /** Returns a copy that accepts only this node, so that a connection cannot reach another node at its address. */
+    public PeerTls onlyNode(int nodeId) {
+        return new PeerTls(own, keys, authorities, peer -> peer.nodeId().equals(OptionalInt.of(nodeId)));
+    }
+
+    /** Returns a key manager. It fails the handshakes of a server that does not require a client certificate. */
+    public X509ExtendedKeyManager keyManager() {
+        return keys;
+    }
+
+    /** Returns a trust manager for clients and servers, which requires TLS 1.3. */
+    public X509ExtendedTrustManager trustManager() {
+        return new PeerTrustManager(authorities, isAllowed.and(own::sharesNamespaceWith));
+    }
+
+    /** Returns a new context with both managers. A server must call {@code setNeedClientAuth(true)}. */
+    public SSLContext sslContext() {
+        try {
+            SSLContext context = SSLContext.getInstance(PeerTrustManager.PROTOCOL);
+            context.init(new KeyManager[] {keys}, new TrustManager[] {trustManager()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JVM does not support TLS 1.3", e);
+        }
+    }
+
+    /**
+     * Returns the peer's node id, or empty for an operator or a reader.
+     *
+     * @param session a session that {@link #trustManager} has verified
+     * @throws SSLPeerUnverifiedException if the handshake has failed
+     */
+    public OptionalInt nodeId(SSLSession session) throws SSLPeerUnverifiedException {
+        return PeerTrustManager.identityOf((X509Certificate) session.getPeerCertificates()[0])
+                .nodeId();
+    }
+}
