@@ -34,6 +34,7 @@ final class RatisCounter implements Workload {
         RaftProperties properties = new RaftProperties();
         properties.set("rollcall.credentials", credentials.toString());
         properties.set("rollcall.targets", targets);
+        properties.set("rollcall.peer-tls", "true");
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));

@@ -2,7 +2,9 @@ package io.rollcall.jgroups;
 
 import io.rollcall.client.ClusterStart;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.Node;
+import io.rollcall.client.PeerTls;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,6 +71,10 @@ public final class ROLLCALL_PING extends Discovery {
     @Property(name = "exit_jvm", description = "Whether the JVM exits with code 1 when the node must leave its cluster")
     private boolean exitJvm;
 
+    /** A string, because JGroups would read a mistyped boolean as false. */
+    @Property(name = "peer_tls", description = "Whether members use mutual TLS with each other", writable = false)
+    private @Nullable String peerTls;
+
     /** Neither annotated nor named after its property, because JGroups would then print the join token. */
     private @Nullable String secret;
 
@@ -95,6 +101,13 @@ public final class ROLLCALL_PING extends Discovery {
                         + other.getName() + ", which would let nodes form clusters without the gateway");
             }
         }
+        if (PeerTls.parseSetting(peerTls)) {
+            PeerSockets.requireSecurable(stack);
+            // The transport opens its port before the membership begins, whose client then renews the files.
+            try (GatewayClient client = clientBuilder().build()) {
+                getTransport().setSocketFactory(new PeerSockets(client.peerTls(), getTransport()));
+            }
+        }
     }
 
     @Override
@@ -104,17 +117,23 @@ public final class ROLLCALL_PING extends Discovery {
 
     @Override
     public void handleConnect() {
+        if (PeerTls.parseSetting(peerTls)) {
+            PeerSockets.requireInUse(stack);
+        }
         // With a limit, GMS creates its own cluster after that number of failed attempts.
         stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(0);
         IpAddress address = (IpAddress) Objects.requireNonNull(physicalAddressOf(local_addr));
+        membership = new Membership(clientBuilder(), address, stack.getChannel(), exitJvm, log);
+    }
+
+    private GatewayClientBuilder clientBuilder() {
         Map<String, @Nullable String> settings = new HashMap<>();
         settings.put("credentials", credentials);
         settings.put("targets", targets);
         settings.put("server-name", serverName);
         settings.put("join-token", secret);
         settings.put("kubernetes-token", kubernetesToken);
-        membership = new Membership(
-                GatewayClient.builder().settings(settings::get), address, stack.getChannel(), exitJvm, log);
+        return GatewayClient.builder().settings(settings::get);
     }
 
     @Override

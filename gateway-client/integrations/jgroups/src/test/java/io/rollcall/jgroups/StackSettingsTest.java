@@ -19,13 +19,14 @@ class StackSettingsTest {
     private static JChannel channel(String transport, String attributes, String otherProtocols) throws Exception {
         String xml = """
                 <config>
-                  <%s bind_addr="127.0.0.1" bind_port="0" diag.enabled="false"/>
+                  <%s bind_addr="127.0.0.1" bind_port="0" %s/>
                   <io.rollcall.jgroups.ROLLCALL_PING %s/>
                   %s
                   <pbcast.NAKACK2/>
                   <pbcast.GMS print_local_addr="false"/>
                 </config>
-                """.formatted(transport, attributes, otherProtocols);
+                """.formatted(
+                transport, transport.contains("diag") ? "" : "diag.enabled=\"false\"", attributes, otherProtocols);
         return new JChannel(new ByteArrayInputStream(xml.getBytes(UTF_8)));
     }
 
@@ -38,6 +39,15 @@ class StackSettingsTest {
     void b4_aTransportWithoutATcpPort_isRefused() throws Exception {
         assertThatThrownBy(() -> channel("UDP", "", "")).hasMessageContaining("replace UDP with TCP");
         channel("TCP_NIO2", "", "").close();
+    }
+
+    @Test
+    void peerTls_refusesEveryPortThatItCannotSecure() {
+        String tls = "peer_tls=\"true\"";
+        assertThatThrownBy(() -> channel("TCP_NIO2", tls, "")).hasMessageContaining("cannot secure TCP_NIO2");
+        assertThatThrownBy(() -> channel(tls, "<FD_SOCK2/>")).hasMessageContaining("connections of FD_SOCK2");
+        assertThatThrownBy(() -> channel("TCP diag.enabled=\"true\"", tls, "")).hasMessageContaining("diagnostics");
+        assertThatThrownBy(() -> channel(tls, "")).hasMessageStartingWith("credentials: missing");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -46,6 +47,9 @@ final class Membership implements Extension {
             throw new ConfigurationException("pekko.remote.artery.transport must be tcp or tls-tcp, so that a waiting"
                     + " node can check whether this member is still running.");
         }
+        if (system.settings().config().getBoolean("rollcall.peer-tls")) {
+            PeerTlsProvider.requireInUse(system);
+        }
         Membership membership = new Membership(system);
         membership.checkClusterSettings();
         membership.register();
@@ -71,7 +75,7 @@ final class Membership implements Extension {
 
     private void register() {
         NodeDescription description = SeedNode.describe(cluster.selfUniqueAddress());
-        GatewayClient client = GatewayClient.builder().settings(this::setting).build();
+        GatewayClient client = newClient(system);
         closeAfterLeaving(client);
         ClusterMember member =
                 client.join(description, SessionListener.onEnd(reason -> stop(new IllegalStateException(reason))));
@@ -83,8 +87,12 @@ final class Membership implements Extension {
         }
     }
 
-    private String setting(String name) {
+    static GatewayClient newClient(ActorSystem system) {
         Config config = system.settings().config();
+        return GatewayClient.builder().settings(name -> setting(config, name)).build();
+    }
+
+    private static String setting(Config config, String name) {
         String path = "rollcall." + name;
         return config.getValue(path).valueType() == ConfigValueType.LIST
                 ? String.join(",", config.getStringList(path))

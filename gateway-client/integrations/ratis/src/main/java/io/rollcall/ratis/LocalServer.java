@@ -52,7 +52,7 @@ final class LocalServer implements Closeable {
                 .setGroup(initial)
                 .setOption(StartupOption.RECOVER)
                 .setProperties(settings.properties())
-                .setParameters(new RecipientCheck(self.getId()).addTo(settings.parameters()))
+                .setParameters(new RecipientCheck(self.getId()).addTo(settings))
                 .setStateMachineRegistry(settings.stateMachines())
                 .build();
         try {

@@ -4,6 +4,7 @@ import io.rollcall.client.EpochEndedException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeList;
+import io.rollcall.client.PeerTls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -60,7 +61,8 @@ public final class RatisMember implements Closeable {
      *
      * @param properties Ratis's settings, which must include the gRPC server's host and port and one storage directory.
      *     The settings of {@link io.rollcall.client.GatewayClientBuilder#settings} have the prefix {@code rollcall.}.
-     * @param parameters Ratis's parameters, such as its TLS configuration
+     *     If {@code rollcall.peer-tls} is {@code true}, all connections use {@link PeerTls}.
+     * @param parameters Ratis's parameters, such as its own TLS configuration
      * @param stateMachines must return a new state machine on each call
      * @throws IllegalArgumentException if a setting is missing or invalid
      * @throws IOException if the storage is in use, incomplete or another node's, or if Ratis fails to start
@@ -74,6 +76,7 @@ public final class RatisMember implements Closeable {
             RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines)
             throws IOException, InterruptedException {
         ServerSettings settings = new ServerSettings(new RaftProperties(properties), parameters, stateMachines);
+        boolean hasPeerTls = PeerTls.parseSetting(properties.get("rollcall.peer-tls"));
         GatewayClient gateway = GatewayClient.builder()
                 .settings(name -> properties.get("rollcall." + name))
                 .build();
@@ -81,7 +84,7 @@ public final class RatisMember implements Closeable {
         Membership membership = null;
         try {
             storageLock = MemberStorage.lock(settings.directory());
-            membership = join(gateway, settings);
+            membership = join(gateway, hasPeerTls ? settings.withPeerTls(gateway.peerTls()) : settings);
             RatisMember member = new RatisMember(storageLock, gateway, membership);
             new Thread(member::run, "rollcall-ratis").start();
             return member;

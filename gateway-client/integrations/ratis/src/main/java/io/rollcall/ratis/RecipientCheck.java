@@ -20,18 +20,11 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 record RecipientCheck(RaftPeerId self) implements ServerInterceptor {
     /** Returns a view of the application's parameters that adds this check to its customizer, if it has one. */
-    Parameters addTo(Parameters parameters) {
-        Customizer original = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+    Parameters addTo(ServerSettings settings) {
+        Customizer original = GrpcConfigKeys.Server.servicesCustomizer(settings.parameters());
         Customizer customizer =
                 (builder, types) -> (original == null ? builder : original.customize(builder, types)).intercept(this);
-        return new Parameters() {
-            @Override
-            public <T> T get(String key, Class<T> type) {
-                return key.equals(GrpcConfigKeys.Server.SERVICES_CUSTOMIZER_PARAMETER)
-                        ? type.cast(customizer)
-                        : parameters.get(key, type);
-            }
-        };
+        return settings.parametersWith(GrpcConfigKeys.Server.SERVICES_CUSTOMIZER_PARAMETER, customizer);
     }
 
     @Override

@@ -1,13 +1,16 @@
 package io.rollcall.ratis;
 
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.PeerTls;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.datastream.SupportedDataStreamType;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.StateMachine;
@@ -56,6 +59,36 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
             throw new IllegalArgumentException(
                     key + ": " + properties.get(key, "missing") + " (expected: " + expected + ")");
         }
+    }
+
+    /** Returns settings with which the server and its client use mutual TLS for all connections. */
+    ServerSettings withPeerTls(PeerTls tls) {
+        require(
+                RaftConfigKeys.DataStream.type(properties, unused -> {}) == SupportedDataStreamType.DISABLED,
+                properties,
+                RaftConfigKeys.DataStream.TYPE_KEY,
+                "DISABLED, because peer-tls cannot secure data streams");
+        for (String key : List.of(
+                GrpcConfigKeys.TLS.CONF_PARAMETER,
+                GrpcConfigKeys.Server.TLS_CONF_PARAMETER,
+                GrpcConfigKeys.Client.TLS_CONF_PARAMETER,
+                GrpcConfigKeys.Admin.TLS_CONF_PARAMETER)) {
+            if (parameters.get(key, GrpcTlsConfig.class) != null) {
+                throw new IllegalArgumentException("peer-tls cannot be combined with the parameter " + key);
+            }
+        }
+        GrpcTlsConfig mutual = new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true);
+        return new ServerSettings(properties, parametersWith(GrpcConfigKeys.TLS.CONF_PARAMETER, mutual), stateMachines);
+    }
+
+    /** Returns a view with one more value, because the application's parameters cannot be copied. */
+    Parameters parametersWith(String name, Object value) {
+        return new Parameters() {
+            @Override
+            public <T> T get(String key, Class<T> type) {
+                return key.equals(name) ? type.cast(value) : parameters.get(key, type);
+            }
+        };
     }
 
     NodeDescription address() {

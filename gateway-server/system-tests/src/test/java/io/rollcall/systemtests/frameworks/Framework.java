@@ -6,10 +6,13 @@ import java.util.Map;
 
 /** Runs one member of a cluster framework through its adapter. Implementations have a constructor without arguments. */
 interface Framework {
+    /** The text that {@link Member#serve} sends, if the adapter has the setting {@code peer-tls}. */
+    String PAYLOAD = "a-readable-payload";
+
     /**
      * Starts a member on a free loopback port, and blocks until it is ready.
      *
-     * @param settings the settings {@code credentials} and {@code targets}, and {@code exit-jvm} in a separate process
+     * @param settings the adapter's settings, which include {@code exit-jvm} in a separate process
      * @param storage the member's directory, if the framework has one
      */
     Member start(int id, Map<String, String> settings, Path storage) throws Exception;

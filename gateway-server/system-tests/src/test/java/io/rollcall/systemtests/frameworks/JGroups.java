@@ -10,7 +10,8 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
-import org.jgroups.EmptyMessage;
+import java.util.stream.Collectors;
+import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
@@ -39,13 +40,13 @@ final class JGroups implements Framework {
 
     @Override
     public ChannelMember start(int id, Map<String, String> settings, Path storage) throws Exception {
-        String attributes = settings.containsKey("exit-jvm") ? "exit_jvm=\"true\"" : "";
-        return new ChannelMember(rollcallPing(settings, attributes)).connect();
+        return new ChannelMember(rollcallPing(settings, "")).connect();
     }
 
     static String rollcallPing(Map<String, String> settings, String attributes) {
-        return "<io.rollcall.jgroups.ROLLCALL_PING credentials=\"%s\" targets=\"%s\" %s/>"
-                .formatted(settings.get("credentials"), settings.get("targets"), attributes);
+        return settings.entrySet().stream()
+                .map(setting -> setting.getKey().replace('-', '_') + "=\"" + setting.getValue() + "\" ")
+                .collect(Collectors.joining("", "<io.rollcall.jgroups.ROLLCALL_PING ", attributes + "/>"));
     }
 
     /** The cluster id is a random value of the member that created the cluster, which joiners get as their state. */
@@ -93,7 +94,7 @@ final class JGroups implements Framework {
         /** Sends a message that every member must acknowledge. */
         @Override
         public void serve() throws Exception {
-            channel.send(new EmptyMessage().setFlag(Message.Flag.RSVP));
+            channel.send(new BytesMessage(null, PAYLOAD.getBytes(UTF_8)).setFlag(Message.Flag.RSVP));
         }
 
         @Override

@@ -43,12 +43,16 @@ final class PekkoFramework implements Framework {
             }
             """);
 
+    private static final Config TLS = ConfigFactory.parseString(
+            "pekko.remote.artery { transport = tls-tcp, ssl.ssl-engine-provider = io.rollcall.pekko.PeerTlsProvider }");
+
     /** @param overrides settings in HOCON that replace the defaults */
     static ActorSystem create(Map<String, String> settings, String overrides) {
         return ActorSystem.create(
                 "test",
                 ConfigFactory.parseString(overrides)
                         .withFallback(ConfigFactory.parseMap(settings).atPath("rollcall"))
+                        .withFallback("true".equals(settings.get("peer-tls")) ? TLS : ConfigFactory.empty())
                         .withFallback(DEFAULTS));
     }
 
@@ -111,7 +115,7 @@ final class PekkoFramework implements Framework {
 
     private static String clusterIdOf(ActorSystem system, Address member, Duration timeout)
             throws ExecutionException, InterruptedException {
-        return (String) Patterns.ask(system.actorSelection(member + "/user/cluster-id"), "get", timeout)
+        return (String) Patterns.ask(system.actorSelection(member + "/user/cluster-id"), PAYLOAD, timeout)
                 .toCompletableFuture()
                 .get();
     }

@@ -106,7 +106,7 @@ final class RatisFramework implements Framework {
 
         @Override
         public void serve() throws IOException {
-            write("served");
+            write(PAYLOAD);
         }
 
         void write(String value) throws IOException {

@@ -1,0 +1,59 @@
+package io.rollcall.jgroups;
+
+import io.rollcall.client.PeerTls;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
+import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.TP;
+import org.jgroups.stack.Protocol;
+import org.jgroups.stack.ProtocolStack;
+import org.jgroups.util.DefaultSocketFactory;
+import org.jgroups.util.Util;
+
+/** Creates the transport's sockets if {@code peer_tls} is set. */
+final class PeerSockets extends DefaultSocketFactory {
+    private static final String PROTOCOLS_WITH_OWN_PORTS = "FD_SOCK2?|STATE_SOCK|STOMP|RELAY\\d?";
+
+    /** JGroups limits only the time to connect, and sends to all members on one thread. */
+    private static final long HANDSHAKE_SECONDS = 5;
+
+    PeerSockets(PeerTls tls, TP transport) {
+        super(tls.sslContext());
+        setServerSocketConfigurator(socket -> ((SSLServerSocket) socket).setNeedClientAuth(true));
+        setSocketConfigurator(socket -> {
+            Future<?> timeout =
+                    transport.getTimer().schedule(() -> Util.close(socket), HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+            ((SSLSocket) socket).addHandshakeCompletedListener(event -> timeout.cancel(false));
+        });
+    }
+
+    /** @throws IllegalArgumentException if the stack would also communicate without these sockets */
+    static void requireSecurable(ProtocolStack stack) {
+        TP transport = stack.getTransport();
+        require(transport instanceof TCP, transport.getName() + "; replace it with TCP");
+        require(
+                transport.getDiagnosticsHandler() == null
+                        || !transport.getDiagnosticsHandler().isEnabled(),
+                "the diagnostics port; set diag.enabled=\"false\" in TCP");
+        for (Protocol protocol : stack.getProtocols()) {
+            String name = protocol.getName();
+            require(!name.matches(PROTOCOLS_WITH_OWN_PORTS), "the separate connections of " + name + "; remove it");
+        }
+    }
+
+    /** Checks a started stack, which the application may have changed since these sockets were installed. */
+    static void requireInUse(ProtocolStack stack) {
+        requireSecurable(stack);
+        require(
+                stack.getTransport().getSocketFactory() instanceof PeerSockets,
+                "a transport with its own socket factory or TLS settings; remove them");
+    }
+
+    private static void require(boolean isSecure, String problem) {
+        if (!isSecure) {
+            throw new IllegalArgumentException("peer_tls cannot secure " + problem);
+        }
+    }
+}
