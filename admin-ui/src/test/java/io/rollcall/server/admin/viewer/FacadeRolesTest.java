@@ -8,6 +8,9 @@ import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.CertificateBlock;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.lang.reflect.Method;
 import java.time.Instant;
@@ -28,12 +31,28 @@ class FacadeRolesTest {
     private static final Set<String> GATEWAY_WIDE = Set.of(
             "dismissGateway", "applyNamespace", "createNamespace", "configureNamespace", "deleteNamespace", "rotateCa");
     private static final MemberCertificate CERTIFICATE = new MemberCertificate("alpha/node/7", "1f");
+    private static final EnrolledIdentity IDENTITY = new EnrolledIdentity(
+            new ManagedNamespace.Ref("alpha", "1"),
+            IdentityName.node(7),
+            "key",
+            null,
+            null,
+            null,
+            null,
+            false,
+            null,
+            Instant.EPOCH,
+            Instant.EPOCH,
+            1,
+            "",
+            null);
     private static final Map<Class<?>, Object> ARGUMENTS = Map.ofEntries(
             Map.entry(String.class, "alpha"),
             Map.entry(int.class, 7),
             Map.entry(NamespaceSettings.class, NamespaceSettings.NONE.with(Setting.QUOTA_NODES, "5")),
             Map.entry(long.class, 1L),
             Map.entry(boolean.class, true),
+            Map.entry(EnrolledIdentity.class, IDENTITY),
             Map.entry(MemberCertificate.class, CERTIFICATE),
             Map.entry(CertificateBlock.class, new CertificateBlock(CERTIFICATE, "ana", Instant.EPOCH, "stolen")));
 
