@@ -16,7 +16,7 @@ from . import _arguments
 from ._certificate import Certificate, certificates, pem_blocks
 from ._errors import CredentialsError
 
-_SPIFFE = re.compile(
+SPIFFE_ID = re.compile(
     r"spiffe://(?P<domain>[A-Za-z0-9._-]+)/ns/(?P<namespace>[a-z0-9-]+)"
     r"/(?:node/(?P<node>0|[1-9][0-9]*)|(?:operator|reader)/[A-Za-z0-9._-]+)"
 )
@@ -263,7 +263,7 @@ def _claims(jwt: str) -> Dict[str, Any]:
 
 def identity_of(path: Path, certificate: Certificate) -> Identity:
     for uri in certificate.uris:
-        match = _SPIFFE.fullmatch(uri)
+        match = SPIFFE_ID.fullmatch(uri)
         if match:
             node_id = int(match["node"]) if match["node"] else None
             return Identity(uri, match["namespace"], node_id, certificate.is_ephemeral)
@@ -271,6 +271,11 @@ def identity_of(path: Path, certificate: Certificate) -> Identity:
         f"{path} has no valid SPIFFE ID among its URI SANs: {', '.join(certificate.uris) or 'none'}"
         " (expected: spiffe://DOMAIN/ns/NAMESPACE/node/ID, .../operator/NAME or .../reader/NAME)"
     )
+
+
+def node_dns_name(namespace: str, node_id: int) -> str:
+    """Returns the name in a node's certificate for TLS libraries that cannot check a URI. It need not resolve."""
+    return f"node-{node_id}.{namespace}.rollcall.internal"
 
 
 def _require_valid_now(path: Path, certificate: Certificate) -> None:

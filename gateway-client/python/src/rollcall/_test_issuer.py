@@ -10,14 +10,14 @@ import secrets
 import tempfile
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import Callable, Dict, Iterable, Tuple
+from typing import Callable, Dict, Iterable, List, Tuple
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
-from ._credentials import read_file
+from ._credentials import node_dns_name, read_file
 from ._node_key import NodeKey, base64url, generate_key
 
 _TRUST_DOMAIN = "rollcall.test"
@@ -40,7 +40,7 @@ class Issuer:
 
     def gateway_settings(self, directory: Path, hosts: Iterable[str]) -> Dict[str, object]:
         """Creates a directory with a gateway's certificate, and returns the settings for TLS and the namespace."""
-        _create_once(directory, lambda: self._leaf(ExtendedKeyUsageOID.SERVER_AUTH, map(_general_name, hosts))[1])
+        _create_once(directory, lambda: self._leaf([ExtendedKeyUsageOID.SERVER_AUTH], map(_general_name, hosts))[1])
         trust = {"trust-bundle": str(self._ca / "ca.pem"), "jwks": str(self._ca / "jwks.json"), "issuer": _TRUST_DOMAIN}
         return {
             "tls-certificate": str(directory / "cert.pem"),
@@ -56,7 +56,13 @@ class Issuer:
         return _create_once(self._directory / identity.replace("/", "-"), lambda: self._client_files(uri))
 
     def _client_files(self, uri: str) -> Files:
-        certificate, files = self._leaf(ExtendedKeyUsageOID.CLIENT_AUTH, [x509.UniformResourceIdentifier(uri)])
+        usages = [ExtendedKeyUsageOID.CLIENT_AUTH]
+        names: List[x509.GeneralName] = [x509.UniformResourceIdentifier(uri)]
+        _, kind, name = uri.rsplit("/", 2)
+        if kind == "node":
+            usages.append(ExtendedKeyUsageOID.SERVER_AUTH)
+            names.append(x509.DNSName(node_dns_name(_NAMESPACE, int(name))))
+        certificate, files = self._leaf(usages, names)
         now = datetime.now(timezone.utc)
         claims = {
             "iss": _TRUST_DOMAIN,
@@ -68,13 +74,16 @@ class Issuer:
             "cnf": {"x5t#S256": base64url(certificate.fingerprint(hashes.SHA256()))},  # RFC 8705 §3.1
         }
         token = self._key.sign(claims, typ="JWT", kid=_NAMESPACE)
-        return {**files, "token.jwt": token, "ca.pem": read_file(self._ca / "ca.pem")}
+        ca = read_file(self._ca / "ca.pem")
+        return {**files, "token.jwt": token, "ca.pem": ca, "bundle.pem": ca}
 
-    def _leaf(self, usage: x509.ObjectIdentifier, names: Iterable[x509.GeneralName]) -> Tuple[x509.Certificate, Files]:
+    def _leaf(
+        self, usages: List[x509.ObjectIdentifier], names: Iterable[x509.GeneralName]
+    ) -> Tuple[x509.Certificate, Files]:
         pem = generate_key()
         certificate = (
             _builder(NodeKey(Path("key.pem"), pem), is_ca=False)
-            .add_extension(x509.ExtendedKeyUsage([usage]), critical=False)
+            .add_extension(x509.ExtendedKeyUsage(usages), critical=False)
             .add_extension(x509.SubjectAlternativeName(names), critical=False)
             .sign(self._key.private_key, hashes.SHA256())
         )
