@@ -259,6 +259,7 @@ class Relay:
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.port = self._listener.getsockname()[1]
         self.accepted = 0
+        self.on_data: Callable[[bytes], None] = lambda content: None
         self._lock = threading.Lock()
         self._open: Set[socket.socket] = set()
         self._is_open = True
@@ -301,8 +302,7 @@ class Relay:
                 with self._lock:
                     self._open.discard(incoming)
 
-    @staticmethod
-    def _copy(first: socket.socket, second: socket.socket) -> None:
+    def _copy(self, first: socket.socket, second: socket.socket) -> None:
         with selectors.DefaultSelector() as ready:
             ready.register(first, selectors.EVENT_READ, second)
             ready.register(second, selectors.EVENT_READ, first)
@@ -311,6 +311,7 @@ class Relay:
                     content = key.fileobj.recv(65536)  # type: ignore[union-attr]
                     if not content:
                         return
+                    self.on_data(content)
                     key.data.sendall(content)
 
     def cut(self) -> None:

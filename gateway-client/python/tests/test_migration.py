@@ -1,11 +1,14 @@
-"""Runs the programs of the migration guide's section "Before and after"."""
+"""Runs the programs of the migration guide's sections "Before and after" and "Secure the links between nodes"."""
 
 import os
 import time
 from unittest import mock
 
-from harness import ROOT, GatewayCase, code_blocks, eventually
+import grpc
+
+from harness import ROOT, TIMEOUT, GatewayCase, code_blocks, eventually
 from rollcall import GatewayError
+from rollcall.legacy import GRPCGatewayClient
 
 BEFORE, AFTER = code_blocks(ROOT / "docs" / "guides" / "migration.md", "Before and after")
 # With only its import changed, the old program shows the faults against which the guide warns.
@@ -62,6 +65,29 @@ class MigrationGuideTest(GatewayCase):
         (credentials / "token.jwt").write_text((self.node(2) / "token.jwt").read_text())
         with self.assertRaisesRegex(GatewayError, "TOKEN_INVALID"):
             self.start_node(AFTER, 1, on_wait=lambda: self.fail("the program retries"), credentials=credentials)
+
+    def test_links_identify_a_node_and_refuse_an_operator(self):
+        names = {}
+        exec(*code_blocks(ROOT / "docs" / "guides" / "migration.md", "Secure the links between nodes"), names)
+
+        def start(node_id):
+            client = GRPCGatewayClient("localhost", self.shared().port, TIMEOUT, credentials=str(self.node(node_id)))
+            self.addCleanup(client.shutdown)
+            vote = grpc.unary_unary_rpc_method_handler(lambda _, context: b"%d" % links.sender(context))
+            service = grpc.method_handlers_generic_handler("Raft", {"Vote": vote})
+            node = mock.Mock(id=node_id, host="127.0.0.1", port=0)
+            node.add_servicers = lambda server: server.add_generic_rpc_handlers([service])
+            links = names["Links"](node, client)
+            self.addCleanup(links.server._state.thread_pool.shutdown)
+            self.addCleanup(links.server.stop, None)
+            return links, client.discover_cluster(node_id, node.host, links.port, ["raft"])[1]["nodes"]
+
+        first, _ = start(1)
+        second, (peer,) = start(0)
+        with second.channel_to(peer) as channel:
+            self.assertEqual(b"0", channel.unary_unary("/Raft/Vote")(b"", TIMEOUT))
+        with self.operator(self.shared()).peer_tls().grpc_channel(1, f"127.0.0.1:{first.port}") as channel:
+            self.assertRaisesRegex(grpc.RpcError, "PERMISSION_DENIED", channel.unary_unary("/Raft/Vote"), b"", TIMEOUT)
 
     def test_new_program_sends_heartbeats(self):
         client, _ = self.start_node(AFTER, 0)

@@ -11,6 +11,8 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from unittest import mock
 
+import grpc
+
 from harness import ROOT, TIMEOUT, code_blocks, eventually, long_form
 from rollcall import GatewayClient, GatewayError
 from rollcall.legacy import GRPCGatewayClient, GRPCGatewayDiscoveryMixin, GRPCGatewayServer
@@ -60,6 +62,17 @@ class RunningGatewayTest(TestingCase):
         self.assertEqual([0, 1, 2], [each["node_id"] for each in observer.get_nodes()])
         self.assertEqual((False, True), (first.remove_node(1), observer.remove_node(1)))
         self.assertRaisesRegex(RuntimeError, "already been started", self.server.start)
+
+    def test_nodes_can_use_tls_between_them_before_they_register(self):
+        first, second = (self.legacy(self.server.port).peer_tls(node_id) for node_id in (0, 1))
+        vote = grpc.unary_unary_rpc_method_handler(lambda _, context: b"%d" % first.node_id(context))
+        service = grpc.method_handlers_generic_handler("Raft", {"Vote": vote})
+        with ThreadPoolExecutor(1) as threads:
+            server, port = first.grpc_server("127.0.0.1:0", threads, handlers=[service])
+            server.start()
+            self.addCleanup(server.stop, None)
+            with second.grpc_channel(0, f"127.0.0.1:{port}", [("grpc.enable_http_proxy", 0)]) as channel:
+                self.assertEqual(b"1", channel.unary_unary("/Raft/Vote")(b"", TIMEOUT))
 
     def test_concurrent_calls_return_the_same_private_credentials(self):
         with ThreadPoolExecutor(4) as threads:

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from ._errors import CredentialsError, EpochEndedError, GatewayError
     from ._member import ClusterMember
     from ._model import ClusterStart, Health, Leadership, Node, NodeList, Registration, Revision, Stats
+    from ._peer_tls import PeerTls
     from ._session import NodeSession
     from ._session_events import SessionListener, SessionState
     from ._watch import Change, ClusterView, ClusterWatch
@@ -48,6 +49,7 @@ __all__ = [
     "Node",
     "NodeList",
     "NodeSession",
+    "PeerTls",
     "Registration",
     "Revision",
     "SessionListener",
@@ -65,6 +67,7 @@ if not TYPE_CHECKING:
         "_errors",
         "_member",
         "_model",
+        "_peer_tls",
         "_session",
         "_session_events",
         "_watch",

@@ -38,6 +38,7 @@ from ._credentials import Credentials
 from ._description import NodeDescription
 from ._epoch_file import EpochFile
 from ._model import ClusterStart, Health, Leadership, Node, NodeList, Registration, Revision, Stats
+from ._peer_tls import PeerTls
 from ._session_events import SessionListener, SessionState
 from ._waiting import Wait, Wakeups
 from ._watch import Change, ClusterView
@@ -215,6 +216,9 @@ class GatewayClient(_Closing):
 
     async def local_address(self) -> str:
         return await asyncio.to_thread(self._client.local_address)
+
+    def peer_tls(self) -> PeerTls:
+        return self._client.peer_tls()
 
     async def register(
         self,

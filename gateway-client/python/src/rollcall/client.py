@@ -23,6 +23,8 @@ from ._epoch_file import EpochFile
 from ._hosts import canonical
 from ._member import ClusterMember
 from ._model import Health, Leadership, NodeList, Revision, Stats
+from ._peer_files import PeerFiles
+from ._peer_tls import PeerTls
 from ._reads import Reads
 from ._renewal import Renewal
 from ._route import local_address
@@ -119,6 +121,15 @@ class GatewayClient:
         is not contacted. Raises a transient GatewayError if its name cannot be resolved, or if there is no route.
         """
         return local_address(self._connections.targets, self._calls.timeout)
+
+    def peer_tls(self) -> PeerTls:
+        """Returns mutual TLS for connections between nodes, with this client's certificate. Only reads files.
+
+        The namespace's CAs come from ``bundle.pem`` beside the certificate. Raises CredentialsError if that file is
+        missing or invalid. Keep the client open, because it renews the credentials of an enrolled directory.
+        """
+        self._connections.require_own_process()
+        return PeerTls(PeerFiles(self._connections.credentials, self._connections.identity))
 
     def register(
         self,

@@ -11,6 +11,7 @@ from .. import _arguments
 from .._errors import CredentialsError, GatewayError
 from .._hosts import join_address
 from .._model import Node, Registration
+from .._peer_tls import PeerTls
 from .._session import EligibleSession
 from .._session_events import SessionListener
 from ..client import GatewayClient
@@ -98,6 +99,22 @@ class GRPCGatewayClient:
                     )
                 self._client = GatewayClient(self._target, directory, timeout=self.timeout)
             return self._client
+
+    def _get_node_client(self, node_id: int) -> GatewayClient:
+        client = self._get_client(node_id)
+        if client.node_id != node_id and not self._credentials and _credentials_at(self._target, node_id):
+            self.shutdown()  # A client cannot change its identity, so a new one replaces it.
+            client = self._get_client(node_id)
+        if client.node_id != node_id:
+            raise ValueError(f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate)")
+        return client
+
+    def peer_tls(self, node_id: Optional[int] = None) -> PeerTls:
+        """See :meth:`rollcall.GatewayClient.peer_tls`. Raises ValueError if ``node_id`` is not this node's id.
+
+        The id is needed only before the registration, and only if a GRPCGatewayServer supplies the credentials.
+        """
+        return (self._get_client() if node_id is None else self._get_node_client(node_id)).peer_tls()
 
     def _with_retries(self, operation: str, call: Callable[[], T]) -> T:
         """Runs ``call``, retrying transient failures with exponential backoff. Raises the last error on giving up."""
@@ -187,12 +204,7 @@ class GRPCGatewayClient:
     def _register_or_update(
         self, node_id: int, address: Tuple[str, int], capabilities: List[str], metadata: Dict[str, str]
     ) -> Registration:
-        client = self._get_client(node_id)
-        if client.node_id != node_id and not self._credentials and _credentials_at(self._target, node_id):
-            self.shutdown()  # A client cannot change its identity, so a new one replaces it.
-            client = self._get_client(node_id)
-        if client.node_id != node_id:
-            raise ValueError(f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate)")
+        client = self._get_node_client(node_id)
         if self._session is not None and not self._session.state.is_terminal:
             return self._session.update(address, capabilities, metadata)
         session = client._register_eligible(*address, capabilities, metadata, listener=_LegacyListener(self), timeout=0)

@@ -1,0 +1,75 @@
+"""Loads the certificate, key and CAs for connections between nodes, and reloads them when they change."""
+
+import logging
+import ssl
+import threading
+from dataclasses import replace
+from typing import Any, NamedTuple, cast
+
+from ._credentials import Credentials, Identity, TlsMaterial, reject_encrypted_key
+from ._errors import CredentialsError
+
+_log = logging.getLogger("rollcall")
+
+
+class Snapshot(NamedTuple):
+    """One version of the files. Each has its own contexts, because a context cannot forget a retired CA."""
+
+    material: TlsMaterial
+    client: ssl.SSLContext
+    server: ssl.SSLContext
+
+
+class PeerFiles:
+    """The constructor raises CredentialsError. Later, files that cannot be used only cause a warning. Thread-safe."""
+
+    def __init__(self, credentials: Credentials, identity: Identity) -> None:
+        self.identity = identity
+        self._credentials = _with_bundle(credentials)
+        bundle = self._credentials.ca_certificates
+        if not bundle.exists():
+            raise CredentialsError(
+                f"{bundle} is missing; TLS between nodes needs the namespace's CA certificates there"
+            )
+        self._lock = threading.Lock()
+        self._stamp = self._reported_stamp = self._credentials.stamp()
+        self._snapshot = self._read(may_be_expired=True)  # A renewal may be in progress.
+
+    def current(self) -> Snapshot:
+        with self._lock:
+            stamp = self._credentials.stamp()
+            if stamp != self._stamp:
+                try:
+                    snapshot = self._read(may_be_expired=self._credentials.enrolled_directory() is not None)
+                    if self._credentials.stamp() == stamp:  # Otherwise, the snapshot may mix two versions.
+                        self._stamp, self._snapshot = stamp, snapshot
+                except CredentialsError as e:
+                    if stamp != self._reported_stamp:
+                        _log.warning("Cannot use the new credentials between nodes; keeping the previous ones: %s", e)
+                    self._reported_stamp = stamp
+            return self._snapshot
+
+    def _read(self, may_be_expired: bool) -> Snapshot:
+        files = _with_bundle(self._credentials.resolved())
+        material = files.read(may_be_expired)
+        if material.identity != self.identity:
+            raise CredentialsError(
+                f"{files.certificate} now contains the identity {material.identity.uri},"
+                f" but a running client cannot change its identity from {self.identity.uri}"
+            )
+        client, server = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        client.check_hostname = False  # The SPIFFE ID is checked instead.
+        cast(Any, server).num_tickets = 0  # A resumed session would admit a certificate that has since expired.
+        for context in client, server:
+            context.minimum_version = ssl.TLSVersion.TLSv1_3
+            context.verify_mode = ssl.CERT_REQUIRED
+            context.load_verify_locations(cadata=material.ca_certificates.decode())
+            try:
+                context.load_cert_chain(files.certificate, files.key, reject_encrypted_key)
+            except (OSError, ValueError) as e:
+                raise CredentialsError(f"cannot load {files.certificate} and {files.key}: {e}") from e
+        return Snapshot(material, client, server)
+
+
+def _with_bundle(credentials: Credentials) -> Credentials:
+    return replace(credentials, ca_certificates=credentials.certificate.with_name("bundle.pem"))

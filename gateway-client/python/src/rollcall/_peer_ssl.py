@@ -1,0 +1,66 @@
+"""Adds what the module ``ssl`` lacks for TLS between nodes: reloading, and a check of the peer's SPIFFE ID."""
+
+import socket
+import ssl
+from typing import Any, Callable, Optional
+
+_HANDSHAKE_TIMEOUT = 10.0
+
+
+class PeerContext(ssl.SSLContext):
+    """Creates each connection from the ``current`` context, and passes it to ``check`` after the handshake.
+
+    This context itself has no certificate and trusts no CA, so a library that bypasses its methods cannot connect.
+    """
+
+    def __init__(self, protocol: int, current: Callable[[], ssl.SSLContext], check: Callable[[Any], object]) -> None:
+        self._is_server = protocol == ssl.PROTOCOL_TLS_SERVER
+        self._current = current
+        self._check = check
+
+    def wrap_socket(self, sock: socket.socket, *_: Any, **options: Any) -> ssl.SSLSocket:
+        try:
+            sock.getpeername()
+        except OSError as e:
+            raise OSError(
+                "the socket is not connected; a server must wrap each accepted socket on that connection's thread,"
+                " so that a stalled handshake does not block the others"
+            ) from e
+        timeout = sock.gettimeout()
+        sock.settimeout(_HANDSHAKE_TIMEOUT if timeout is None else timeout)
+        connection = self._current().wrap_socket(sock, self._is_server, True, options.get("suppress_ragged_eofs", True))
+        try:
+            self._check(connection)
+        except BaseException:
+            connection.close()
+            raise
+        connection.settimeout(timeout)
+        return connection
+
+    def wrap_bio(self, incoming: ssl.MemoryBIO, outgoing: ssl.MemoryBIO, *_: Any, **__: Any) -> ssl.SSLObject:
+        context = self._current()
+        context.sslobject_class = _CheckedObject
+        connection = context.wrap_bio(incoming, outgoing, self._is_server)
+        assert isinstance(connection, _CheckedObject)
+        connection.pending_check = self._check
+        return connection
+
+
+class _CheckedObject(ssl.SSLObject):
+    """Also checks the peer in ``read`` and ``write``, in which OpenSSL would otherwise complete the handshake."""
+
+    pending_check: Optional[Callable[[Any], object]]
+
+    def do_handshake(self) -> None:
+        if self.pending_check is not None:
+            super().do_handshake()
+            self.pending_check(self)
+            self.pending_check = None
+
+    def read(self, *args: Any, **kwargs: Any) -> bytes:
+        self.do_handshake()
+        return super().read(*args, **kwargs)
+
+    def write(self, data: Any) -> int:
+        self.do_handshake()
+        return super().write(data)

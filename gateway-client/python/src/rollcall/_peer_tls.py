@@ -1,0 +1,122 @@
+"""Mutual TLS between the nodes of a namespace: :class:`PeerTls`."""
+
+import functools
+import ssl
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timezone
+from typing import Any, FrozenSet, Optional, Sequence, Tuple
+from urllib.parse import quote
+
+import grpc
+
+from . import _arguments
+from ._certificate import Certificate, parse
+from ._credentials import SPIFFE_ID, node_dns_name
+from ._hosts import canonical
+from ._peer_files import PeerFiles
+from ._peer_grpc import PeerChannel, PeerInterceptor, server_credentials
+from ._peer_ssl import PeerContext
+
+_parse = functools.lru_cache(maxsize=256)(parse)  # A gRPC server checks the certificate in every call.
+
+
+class PeerTls:
+    """Secures connections between nodes. Obtain it from :meth:`GatewayClient.peer_tls`. Immutable and thread-safe.
+
+    Servers accept only the nodes of this namespace and trust domain, and clients only the node that they name. Servers,
+    channels and contexts follow renewals and CA rotations, and never contact the gateway. If new files are invalid or
+    have another identity, the previous ones stay in use.
+    """
+
+    def __init__(self, files: PeerFiles, allowed: FrozenSet[str] = frozenset()) -> None:
+        self._files = files
+        self._allowed = allowed
+        self._prefix = files.identity.uri.rsplit("/", 2)[0] + "/"
+
+    def allowing(self, *identities: str) -> "PeerTls":
+        """Returns a copy whose servers also accept these identities of the namespace, such as ``reader/prometheus``."""
+        for identity in identities:
+            if not SPIFFE_ID.fullmatch(self._prefix + _arguments.text("identity", identity)):
+                raise ValueError(f"identity: '{identity}' (expected: reader/NAME or operator/NAME)")
+        return PeerTls(self._files, self._allowed | {self._prefix + identity for identity in identities})
+
+    def grpc_server(
+        self, address: str, thread_pool: ThreadPoolExecutor, *, interceptors: Sequence[Any] = (), **arguments: Any
+    ) -> Tuple[grpc.Server, int]:
+        """Returns a server that is bound to ``host:port`` but not started, and its port. Port 0 selects a free one.
+
+        The other arguments are those of ``grpc.server``. A call by another identity fails with PERMISSION_DENIED before
+        its request is deserialized. Raises RuntimeError if binding fails, and ValueError unless this client is a node.
+        """
+        self._require_node()
+        server = grpc.server(thread_pool, interceptors=[PeerInterceptor(self.node_id), *interceptors], **arguments)
+        return server, server.add_secure_port(address, server_credentials(self._files))
+
+    def grpc_channel(self, node_id: int, address: str, options: Sequence[Tuple[str, object]] = ()) -> grpc.Channel:
+        """Returns a channel to the node at ``host:port``, which the caller must close. ``options`` are grpcio's.
+
+        Calls fail with UNAVAILABLE if the server is not that node. After UNAVAILABLE, the next call connects without a
+        backoff. A call keeps the credentials with which it started, so give ``wait_for_ready`` a timeout.
+        """
+        name = node_dns_name(self._files.identity.namespace, _arguments.node_id("node_id", node_id))
+        target = canonical(_arguments.text("address", address), default_port=0)
+        settings = {
+            "grpc.max_reconnect_backoff_ms": 1000,
+            **dict(options),
+            "grpc.use_local_subchannel_pool": 1,  # A new channel must not inherit the backoff of a failed one.
+            "grpc.ssl_target_name_override": name,  # grpcio cannot check a server's SPIFFE ID.
+        }
+        return PeerChannel(self._files, f"dns:///{quote(target, ':[]')}", settings)
+
+    def server_context(self) -> ssl.SSLContext:
+        """Returns a TLS 1.3 context for accepted sockets or asyncio. Raises ValueError unless this client is a node.
+
+        ``wrap_socket`` needs a connected, blocking socket. It always completes the handshake, within the socket's
+        timeout or else 10 s, and raises OSError if it refuses the peer. Changing the context's settings has no effect.
+        """
+        self._require_node()
+        return PeerContext(ssl.PROTOCOL_TLS_SERVER, lambda: self._files.current().server, self.node_id)
+
+    def client_context(self, node_id: int) -> ssl.SSLContext:
+        """Like :meth:`server_context`, but for connections to the given node. ``server_hostname`` is ignored."""
+        expected = _arguments.node_id("node_id", node_id)
+
+        def check(peer: Any) -> None:
+            if self.node_id(peer) != expected:
+                raise _refusal(f"the peer is {_certificate_of(peer).uris[0]} (expected: node {expected})")
+
+        return PeerContext(ssl.PROTOCOL_TLS_CLIENT, lambda: self._files.current().client, check)
+
+    def node_id(self, peer: Any) -> Optional[int]:
+        """Returns the peer's node id, or None for a reader or operator that :meth:`allowing` has added.
+
+        ``peer`` is a ``grpc.ServicerContext``, ``ssl.SSLSocket`` or ``ssl.SSLObject`` from this object's servers or
+        contexts, which have verified the chain. Raises ``ssl.SSLCertVerificationError`` for any other identity.
+        """
+        uris = _certificate_of(peer).uris
+        match = SPIFFE_ID.fullmatch(uris[0]) if len(uris) == 1 and uris[0].startswith(self._prefix) else None
+        if match is None or not (match["node"] or uris[0] in self._allowed):
+            raise _refusal(f"the peer is {' and '.join(uris) or 'unnamed'} (expected: {self._prefix}node/ID)")
+        return int(match["node"]) if match["node"] else None
+
+    def _require_node(self) -> None:
+        if self._files.identity.node_id is None:
+            raise ValueError(f"{self._files.identity.uri} is not a node; serving requires a node certificate")
+
+
+def _certificate_of(peer: Any) -> Certificate:
+    try:
+        if isinstance(peer, (ssl.SSLSocket, ssl.SSLObject)):
+            return _parse(peer.getpeercert(binary_form=True))
+        properties = peer.auth_context()
+        certificate = _parse(ssl.PEM_cert_to_DER_cert(properties["x509_pem_cert"][0].decode()))
+    except (KeyError, ValueError) as e:
+        raise _refusal("the peer has not presented a well-formed certificate") from e
+    # A grpcio server always offers session resumption, which skips the validation of the certificate.
+    if properties.get("ssl_session_reused") != [b"false"] and datetime.now(timezone.utc) > certificate.not_after:
+        raise _refusal("the peer has resumed a TLS session whose certificate has expired")
+    return certificate
+
+
+def _refusal(message: str) -> ssl.SSLCertVerificationError:
+    return ssl.SSLCertVerificationError(ssl.SSL_ERROR_SSL, message)
