@@ -21,12 +21,13 @@ class Round(NamedTuple):
 
 
 class Rounds(SyncObjConsumer):
-    """The replicated state: the latest round, and the participants that have finished it."""
+    """The replicated state: the latest round, the participants that have finished it, and the members' node ids."""
 
     def __init__(self):
         super().__init__()
         self.latest = Round(0, 0, 0, [])
         self.finished = set()
+        self.node_ids = {}  # TLS needs the id at each address, even after a restart while the gateway is down.
 
     @replicated
     def begin(self, number, leader_id, term, participants):
@@ -34,7 +35,8 @@ class Rounds(SyncObjConsumer):
             self.latest, self.finished = Round(number, leader_id, term, participants), set()
 
     @replicated
-    def finish(self, number, address):
+    def finish(self, number, address, node_id):
+        self.node_ids[address] = node_id
         if number == self.latest.number:
             self.finished.add(address)
 
@@ -42,7 +44,7 @@ class Rounds(SyncObjConsumer):
 class Group:
     """This node's part of the Raft group. The constructor waits until the node has created or joined the group."""
 
-    def __init__(self, member, address, directory, round_interval):
+    def __init__(self, member, tls, address, directory, round_interval):
         self._member, self._address, self._round_interval = member, address, round_interval
         self._proposed, self._proposed_at = None, -math.inf
         # Rollcall lists the live nodes, but Raft must also count the members that are down. They are kept on disk.
@@ -53,7 +55,7 @@ class Group:
         if self._members_file.exists():
             self.members = json.loads(self._members_file.read_text())
         else:
-            self._store_members([address] if start.is_bootstrap else self._wait_until_added(start))
+            self._store_members([address] if start.is_bootstrap else self._wait_until_added(tls, start))
         if address not in self.members:
             raise SystemExit(f"A node cannot change its address, and {self._members_file} does not list {address}.")
 
@@ -75,14 +77,14 @@ class Group:
         self._raft._SyncObj__raftCurrentTerm = self._raft._SyncObj__getCurrentLogTerm()
         member.report_ready(start)  # This comes last, so that a node that cannot open its Raft port is never ready.
 
-    def _wait_until_added(self, start):
+    def _wait_until_added(self, tls, start):
         """Returns the group's members once they include this node.
 
         Raft must not start earlier, because a node that waits to be added raises its term and then unseats the leader.
         """
         while not self._member.has_ended(start):
             view = self._member.view
-            for peer in gossip.fetch([node.address for node in view.ready_members] if view else []):
+            for peer in gossip.fetch(tls, [(node.id, node.address) for node in view.ready_members] if view else []):
                 if self._address in peer["members"]:
                     return peer["members"]
             time.sleep(0.1)
@@ -108,7 +110,12 @@ class Group:
         return latest if is_current and self._address in latest.participants else None
 
     def finish(self, number):
-        self._rounds.finish(number, self._address)
+        self._rounds.finish(number, self._address, self._member.node_id)
+
+    def peers(self, current):
+        """Returns the node id and address of each other participant that has ever finished a round."""
+        ids = self._rounds.node_ids
+        return [(ids[peer], peer) for peer in current.participants if peer in ids and peer != self._address]
 
     def _lead(self, latest, is_current):
         """Begins the next round when it is due. A new leader begins a round immediately."""

@@ -1,6 +1,6 @@
 """The gossip link: each node serves a JSON document on the port after its Raft port, and fetches those of its peers.
 
-The link is neither encrypted nor authenticated.
+The link uses mutual TLS, so only the nodes of the namespace can read or supply a document.
 """
 
 import json
@@ -19,12 +19,19 @@ def _gossip_address(raft_address):
     return host, int(port) + 1
 
 
-def serve(raft_address, document):
+def serve(tls, raft_address, document):
     """Sends the result of document() to every peer that connects, until the process exits."""
+    context = tls.server_context()
 
     class Handler(socketserver.BaseRequestHandler):
         def handle(self):
-            self.request.sendall(json.dumps(document()).encode())
+            self.request.settimeout(TIMEOUT)
+            try:
+                # The handshake runs on this connection's thread, where a stalled peer cannot block the others.
+                with context.wrap_socket(self.request, server_side=True) as peer:
+                    peer.sendall(json.dumps(document()).encode())
+            except OSError as e:
+                logging.info("Closing the connection from %s: %s", self.client_address[0], e)
 
     class Server(socketserver.ThreadingTCPServer):
         allow_reuse_address = daemon_threads = True
@@ -32,10 +39,10 @@ def serve(raft_address, document):
     threading.Thread(target=Server(_gossip_address(raft_address), Handler).serve_forever, daemon=True).start()
 
 
-def _download(raft_address):
+def _download(context, raft_address):
     """A socket's timeout applies to each read, so a slow peer could otherwise delay a round indefinitely."""
     deadline, content = time.monotonic() + TIMEOUT, b""
-    with socket.create_connection(_gossip_address(raft_address), TIMEOUT) as peer:
+    with socket.create_connection(_gossip_address(raft_address), TIMEOUT) as tcp, context.wrap_socket(tcp) as peer:
         while (remaining := deadline - time.monotonic()) > 0 and len(content) <= MAX_DOCUMENT_BYTES:
             peer.settimeout(remaining)
             if not (chunk := peer.recv(1 << 16)):
@@ -44,12 +51,12 @@ def _download(raft_address):
     raise OSError("the response is too slow or too large")
 
 
-def fetch(raft_addresses):
-    """Returns the documents of those peers that respond."""
+def fetch(tls, peers):
+    """Returns the documents of those peers that respond. Each peer is a pair of a node id and a Raft address."""
     documents = []
-    for address in raft_addresses:
+    for node_id, address in peers:
         try:
-            documents.append(json.loads(_download(address)))
+            documents.append(json.loads(_download(tls.client_context(node_id), address)))
         except (OSError, ValueError) as e:
             logging.info("Skipping the peer %s: %s", address, e)
     return documents

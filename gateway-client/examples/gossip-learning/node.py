@@ -29,7 +29,8 @@ stopping = threading.Event()
 class Learner:
     """Holds this node's data, which never leaves the node, and its model, which peers fetch."""
 
-    def __init__(self, data, directory):
+    def __init__(self, tls, data, directory):
+        self._tls = tls
         self._data = data
         self._checkpoint = directory / "weights.npy"
         is_restart = self._checkpoint.exists()
@@ -38,7 +39,7 @@ class Learner:
 
     def run_round(self, number, peers):
         """Averages the model with those of a few random peers, and trains it. Returns the accuracy of the average."""
-        documents = gossip.fetch(random.sample(peers, min(PEERS_PER_ROUND, len(peers))))
+        documents = gossip.fetch(self._tls, random.sample(peers, min(PEERS_PER_ROUND, len(peers))))
         # Use each peer's weights from before this round. Otherwise, the data of faster nodes would count for more.
         models = [peer["before" if peer["round"] == number else "after"] for peer in documents]
         average = learning.average([self._weights, *models])
@@ -62,10 +63,11 @@ def publish(member, progress):
 
 def run(client, options):
     address = f"{options.host}:{options.port}"
-    learner = Learner(learning.training_data(client.node_id % options.parts, options.parts), options.state)
+    tls = client.peer_tls()
+    learner = Learner(tls, learning.training_data(client.node_id % options.parts, options.parts), options.state)
     with client.join(options.host, options.port, [CAPABILITY], epoch_file=EpochFile(options.state)) as member:
-        group = Group(member, address, options.state, options.round_interval)
-        gossip.serve(address, lambda: {"members": group.members, **learner.model})
+        group = Group(member, tls, address, options.state, options.round_interval)
+        gossip.serve(tls, address, lambda: {"members": group.members, **learner.model})
         last_number, progress = 0, {}
         threading.Thread(target=publish, args=(member, progress), daemon=True).start()
         with ThreadPoolExecutor(max_workers=1) as worker:
@@ -75,8 +77,7 @@ def run(client, options):
                 current = group.poll()
                 if current is None or current.number == last_number:
                     continue
-                peers = [peer for peer in current.participants if peer != address]
-                result = worker.submit(learner.run_round, current.number, peers)
+                result = worker.submit(learner.run_round, current.number, group.peers(current))
                 while not result.done():
                     group.poll()  # Raft must keep running while the node trains.
                 last_number, accuracy = current.number, result.result()

@@ -108,8 +108,8 @@ class GossipLearningTest(GatewayCase):
 
         def models(order):
             parts = [example["learning"].training_data(part, 2) for part in (0, 1)]
-            nodes = [example["Learner"](part, Path(tempfile.mkdtemp(dir=self.directory))) for part in parts]
-            with mock.patch("gossip.fetch", lambda peers: [nodes[peer].model for peer in peers]):
+            nodes = [example["Learner"](None, part, Path(tempfile.mkdtemp(dir=self.directory))) for part in parts]
+            with mock.patch("gossip.fetch", lambda _, peers: [nodes[peer].model for peer in peers]):
                 for number in 1, 2:
                     for index in order:
                         nodes[index].run_round(number, [1 - index])
@@ -117,10 +117,26 @@ class GossipLearningTest(GatewayCase):
 
         self.assertTrue(models([0, 1]) == models([1, 0]))
 
+    def test_only_nodes_fetch_a_model_and_only_from_the_node_that_they_name(self):
+        gossip = runpy.run_path(str(EXAMPLE / "gossip.py"))["serve"].__globals__
+        gossip.update(TIMEOUT=10 * TIMEOUT, threading=mock.Mock(wraps=threading))
+        first, second = (self.client(node_id, self.gateway.target).peer_tls() for node_id in (1, 2))
+        gossip["serve"](first, "127.0.0.1:-1", lambda: "model")  # The next port is 0, which selects a free one.
+        server = gossip["threading"].Thread.call_args.kwargs["target"].__self__
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        address = f"127.0.0.1:{server.server_address[1] - 1}"
+        with socket.create_connection(server.server_address):  # This peer stalls its handshake.
+            self.assertEqual(["model"], gossip["fetch"](second, [(1, address)]))
+        self.assertEqual([], gossip["fetch"](second, [(3, address)]))
+        self.assertEqual([], gossip["fetch"](self.operator(self.gateway).peer_tls(), [(1, address)]))
+
     @long_form
     def test_a_peer_that_never_finishes_its_response_is_skipped(self):
+        tls = self.client(1, self.gateway.target).peer_tls()
+
         def respond():
-            with server.accept()[0] as peer, contextlib.suppress(OSError):
+            with tls.server_context().wrap_socket(server.accept()[0]) as peer, contextlib.suppress(OSError):
                 for _ in range(int(TIMEOUT / 0.01)):
                     peer.sendall(b" ")
                     time.sleep(0.01)
@@ -130,7 +146,7 @@ class GossipLearningTest(GatewayCase):
         with socket.create_server(("127.0.0.1", self.first_port + 1)) as server:
             responder = threading.Thread(target=respond)
             responder.start()
-            self.assertEqual([], names["fetch"]([f"127.0.0.1:{self.first_port}"]))
+            self.assertEqual([], names["fetch"](tls, [(1, f"127.0.0.1:{self.first_port}")]))
             responder.join()
 
     @long_form
