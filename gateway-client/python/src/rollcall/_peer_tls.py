@@ -78,7 +78,7 @@ class PeerTls:
         return PeerContext(ssl.PROTOCOL_TLS_SERVER, lambda: self._files.current().server, self.node_id)
 
     def client_context(self, node_id: int) -> ssl.SSLContext:
-        """Like :meth:`server_context`, but for connections to the given node. ``server_hostname`` is ignored."""
+        """Like :meth:`server_context`, but connects to the given node. ``server_hostname`` is ignored."""
         expected = _arguments.node_id("node_id", node_id)
 
         def check(peer: Any) -> None:
