@@ -1,5 +1,7 @@
 package io.rollcall.systemtests.frameworks;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -52,6 +54,19 @@ class PeerTlsIT {
     @TempDir
     private Path dir;
 
+    /** All connections of a test use one port, because a client offers its previous session only at the same address. */
+    private ServerSocket listener;
+
+    @BeforeEach
+    void listen() throws IOException {
+        listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    }
+
+    @AfterEach
+    void stopListening() throws IOException {
+        listener.close();
+    }
+
     private PeerTls read(Path directory) {
         try (GatewayClient client = GatewayClient.builder()
                 .target(gateway.target())
@@ -64,10 +79,8 @@ class PeerTlsIT {
 
     /** Returns the server's session. Throws the server's failure, with the client's as a suppressed exception. */
     private SSLSession connect(SSLContext client, SSLContext server) throws Exception {
-        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket outgoing = new Socket(listener.getInetAddress(), listener.getLocalPort());
+        try (Socket outgoing = new Socket(listener.getInetAddress(), listener.getLocalPort());
                 Socket incoming = listener.accept()) {
-            // The client offers its previous session only for the same host and port.
             Socket dialed = client.getSocketFactory().createSocket(outgoing, "peer", 1, false);
             FutureTask<Integer> received =
                     new FutureTask<>(() -> dialed.getInputStream().read());
