@@ -1,8 +1,12 @@
 package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -159,6 +163,19 @@ class NodeListTest extends GatewayConsoleTest {
                 .startsWith("409")
                 .contains("succeeded for node/3, and stopped at node/1", "took too long", "partially_applied");
         assertThat(listed("")).containsExactly("node/1", "node/9", "reader/prom");
+    }
+
+    @Test
+    void aNode_isNoLongerOutdated_evenIfItsReportRacesWithItsRenewal() throws IOException {
+        EnrolledIdentity third = enrollment.enroll(token, "node/3", Duration.ZERO);
+        assertThat(listed("?state=outdated")).contains("node/3");
+        store.beforeNextCommit(() -> enrollment.put(third.renewed(Instant.now(), 2)));
+
+        fixture.gateway
+                .rollout()
+                .check(new NodeCaller(new NamespaceName("alpha"), NodeId.of(3)), enrollment.version("alpha"));
+
+        await().untilAsserted(() -> assertThat(listed("?state=outdated")).doesNotContain("node/3"));
     }
 
     @Test

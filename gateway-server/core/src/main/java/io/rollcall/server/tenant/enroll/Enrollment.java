@@ -175,8 +175,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         onNamespaceChange = () -> updater.execute(this::applyChanges);
         updater.scheduleWithFixedDelay(this::applyChanges, 1, 1, TimeUnit.SECONDS);
         watchdog.watch(updater.heartbeat());
-        writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
-        rollout().ifPresent(rollout -> writer.scheduleWithFixedDelay(rollout::flush, 1, 1, TimeUnit.SECONDS));
+        writer.scheduleWithFixedDelay(this::flush, 1, 1, TimeUnit.SECONDS);
         writer.scheduleWithFixedDelay(this::maintain, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -184,8 +183,16 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     public void maintain() {
         collector.sweep();
         uptime.ifPresent(Uptime::update);
-        rollout().ifPresent(Rollout::flush);
+        flush();
         state.prune();
+    }
+
+    /** Renewals and reports change the same records, so concurrent writes would conflict. */
+    private void flush() {
+        synchronized (writer) {
+            state.renewals().flush();
+            rollout().ifPresent(Rollout::flush);
+        }
     }
 
     public IdentityCollector collector() {

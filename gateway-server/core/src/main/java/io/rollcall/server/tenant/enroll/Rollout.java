@@ -4,6 +4,7 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.ManagedNamespace;
@@ -87,8 +88,8 @@ public final class Rollout {
         return isCurrent;
     }
 
-    /** Stores the reports. If a write fails, the client's next report repeats it. */
-    synchronized void flush() {
+    /** Stores the reports, on one thread at a time. If the store fails, the client's next report repeats the write. */
+    void flush() {
         for (String key : List.copyOf(unwritten.keySet())) {
             EnrolledIdentity report = Objects.requireNonNull(unwritten.remove(key));
             Optional<EnrolledIdentity> stored = state.identities()
@@ -98,6 +99,8 @@ public final class Rollout {
                 if (stored.isPresent()) {
                     state.identities().put(stored.get(), stored.get().withVersion(report.version()));
                 }
+            } catch (WriteConflictException e) {
+                unwritten.putIfAbsent(key, report); // A client that only renews would not report again for hours.
             } catch (IOException e) {
                 log.debug("Cannot store the version that {} has installed: {}", key, e.getMessage());
                 return;
