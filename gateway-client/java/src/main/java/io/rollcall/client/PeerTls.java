@@ -96,7 +96,7 @@ public final class PeerTls {
         return keys;
     }
 
-    /** Returns a trust manager for clients and servers, which requires TLS 1.3. */
+    /** Returns a trust manager for clients and servers. A server then requires TLS 1.3, and resumes no session. */
     public X509ExtendedTrustManager trustManager() {
         return new PeerTrustManager(authorities, isAllowed.and(own::sharesNamespaceWith));
     }
@@ -106,6 +106,8 @@ public final class PeerTls {
         try {
             SSLContext context = SSLContext.getInstance(PeerTrustManager.PROTOCOL);
             context.init(new KeyManager[] {keys}, new TrustManager[] {trustManager()}, null);
+            // Only a server can prevent resumption entirely, and zero would mean no limit.
+            context.getClientSessionContext().setSessionTimeout(1);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM does not support TLS 1.3", e);

@@ -68,14 +68,12 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
         checkServerTrusted(chain, authType);
-        preventResumption(((SSLSocket) socket).getHandshakeSession());
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         checkServerTrusted(chain, authType);
-        preventResumption(engine.getHandshakeSession());
     }
 
     private void checkIdentity(X509Certificate certificate) throws CertificateException {
@@ -89,7 +87,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    /** Every connection must present a certificate, and a resumed session presents none (RFC 8446 §2.2). */
+    /** Every client must present a certificate, and a resumed session presents none (RFC 8446 §2.2). */
     private static void preventResumption(SSLSession session) throws CertificateException {
         if (!session.getProtocol().equals(PROTOCOL)) {
             throw new CertificateException("the peer uses " + session.getProtocol() + " (expected: " + PROTOCOL + ")");

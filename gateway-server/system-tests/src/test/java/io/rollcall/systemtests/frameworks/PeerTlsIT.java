@@ -3,6 +3,7 @@ package io.rollcall.systemtests.frameworks;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.Enrollment;
@@ -163,12 +164,14 @@ class PeerTlsIT {
 
         DevCredentials newKey = alpha.mint(alpha.nodeSpec(1));
         write(newKey);
-        assertThat(connect(context, peer).getPeerCertificates())
-                .containsExactly(newKey.credential().certificate());
+        // The peer lets the client resume its session, for a second.
+        await().untilAsserted(() -> assertThat(connect(context, peer).getPeerCertificates())
+                .containsExactly(newKey.credential().certificate()));
 
         copyBundleOf("beta");
         assertThatThrownBy(() -> connect(peer, context)).isInstanceOf(SSLHandshakeException.class);
-        assertThatThrownBy(() -> connect(context, peer)).isInstanceOf(SSLHandshakeException.class);
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> connect(context, peer)).isInstanceOf(SSLHandshakeException.class));
     }
 
     @Test
