@@ -55,7 +55,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         checkClientTrusted(chain, authType);
-        preventResumption(engine.getHandshakeSession());
+        preventResumption(engine);
     }
 
     @Override
@@ -75,7 +75,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         checkServerTrusted(chain, authType);
-        preventResumption(engine.getHandshakeSession());
+        preventResumption(engine);
     }
 
     private void checkIdentity(X509Certificate certificate) throws CertificateException {
@@ -95,6 +95,36 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
             throw new CertificateException("the peer uses " + session.getProtocol() + " (expected: " + PROTOCOL + ")");
         }
         session.invalidate();
+    }
+
+    /**
+     * Netty's native engine also issues and stores tickets for an invalidated session. This method uses reflection,
+     * because Ratis and gRPC each have a copy of Netty in another package.
+     */
+    private static void preventResumption(SSLEngine engine) throws CertificateException {
+        SSLSession session = engine.getHandshakeSession();
+        preventResumption(session);
+        Class<?> type = engine.getClass();
+        if (!type.getName().endsWith("OpenSslEngine")) {
+            return;
+        }
+        String netty = type.getPackageName().replace(".handler.ssl", "");
+        try {
+            if (engine.getUseClientMode()) {
+                Class.forName(netty + ".handler.ssl.OpenSslSessionContext", true, type.getClassLoader())
+                        .getMethod("setSessionCacheEnabled", boolean.class)
+                        .invoke(session.getSessionContext(), false);
+                return;
+            }
+            Class<?> ssl = Class.forName(netty + ".internal.tcnative.SSL", true, type.getClassLoader());
+            Object noTicket = ssl.getField("SSL_OP_NO_TICKET").get(null);
+            synchronized (engine) { // Netty frees the pointer under this lock.
+                Object pointer = type.getMethod("sslPointer").invoke(engine);
+                ssl.getMethod("setOptions", long.class, int.class).invoke(null, pointer, noTicket);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new CertificateException("cannot disable session resumption in " + type.getName(), e);
+        }
     }
 
     @Override

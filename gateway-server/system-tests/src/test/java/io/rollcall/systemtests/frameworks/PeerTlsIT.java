@@ -18,6 +18,7 @@ import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,9 +34,18 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
+import org.apache.ratis.thirdparty.io.netty.channel.embedded.EmbeddedChannel;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@link PeerTls} with the JDK's sockets. {@link AdapterTlsIT} tests it with the frameworks. */
 class PeerTlsIT {
@@ -156,6 +166,49 @@ class PeerTlsIT {
         copyBundleOf("beta");
         assertThatThrownBy(() -> connect(peer, context)).isInstanceOf(SSLHandshakeException.class);
         assertThatThrownBy(() -> connect(context, peer)).isInstanceOf(SSLHandshakeException.class);
+    }
+
+    /** Uses the copy of Netty in Ratis. Only one side has Rollcall's trust manager. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void p1_withNettysNativeEngine_eachConnectionIsChecked(boolean isServer) throws Exception {
+        write(alpha.node(1));
+        copyBundleOf("alpha");
+        TrustManager own = read(dir).trustManager();
+        TrustManager other = ServerTrust.trustManager(List.of(alpha.issuer().authority()));
+        SslContext server = SslContextBuilder.forServer(node.keyManager())
+                .trustManager(isServer ? own : other)
+                .clientAuth(ClientAuth.REQUIRE)
+                .build();
+        // Tickets are the default, but the gateway has disabled them for this JVM.
+        ((OpenSslContext) server).sessionContext().setTicketKeys();
+        SslContext client = SslContextBuilder.forClient()
+                .keyManager(node.keyManager())
+                .trustManager(isServer ? other : own)
+                .build();
+        exchange(client, server);
+        exchange(client, server);
+
+        copyBundleOf("beta");
+
+        assertThatThrownBy(() -> exchange(client, server)).hasStackTraceContaining("PKIX path");
+    }
+
+    /** Sends one byte from the server to the client. */
+    private static void exchange(SslContext client, SslContext server) {
+        var buffers = ByteBufAllocator.DEFAULT;
+        var dialed = new EmbeddedChannel(client.newHandler(buffers, "node-1.alpha.rollcall.internal", 1));
+        var accepted = new EmbeddedChannel(server.newHandler(buffers));
+        accepted.writeOutbound(buffers.buffer().writeByte(42));
+        while (!dialed.outboundMessages().isEmpty()) {
+            accepted.writeInbound(dialed.outboundMessages().remove());
+            while (!accepted.outboundMessages().isEmpty()) {
+                dialed.writeInbound(accepted.outboundMessages().remove());
+            }
+        }
+        assertThat(dialed.inboundMessages()).hasSize(1);
+        dialed.finishAndReleaseAll();
+        accepted.finishAndReleaseAll();
     }
 
     @Test
