@@ -9,13 +9,16 @@ import ssl
 import tempfile
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from datetime import timedelta
+from datetime import datetime, timedelta
 from pathlib import Path
 from queue import SimpleQueue
 from unittest import mock
 
 import grpc
 from cryptography import x509
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtendedKeyUsageOID
 from grpc.experimental.session_cache import ssl_session_cache_lru
 
@@ -177,6 +180,16 @@ class TransportTests:
         ):
             self.assert_refused(self.intruder(self.issue(2, *uris), first), 1, port, identity=uris[-1])
         self.assertEqual(b"0", self.link(self.intruder(self.issue(0), first), 1, port)())
+
+    def test_the_bundle_may_contain_only_an_intermediate_ca(self):
+        directory = self.issue(1)
+        ca = x509.load_pem_x509_certificate((directory / "bundle.pem").read_bytes())
+        root, root_key = x509.Name.from_rfc4514_string("CN=root"), ec.generate_private_key(ec.SECP256R1())
+        validity = datetime(2020, 1, 1), datetime(2120, 1, 1)
+        intermediate = x509.CertificateBuilder(root, ca.subject, ca.public_key(), 1, *validity, list(ca.extensions))
+        (directory / "bundle.pem").write_bytes(intermediate.sign(root_key, SHA256()).public_bytes(Encoding.PEM))
+        tls = self.tls(directory)
+        self.assertEqual(b"1", self.link(tls, 1, self.serve(tls))())
 
     def test_an_expired_certificate_is_refused_on_both_sides(self):
         valid, expired = self.tls(self.issue(1)), self.tls(self.issue(2, lifetime=-60))

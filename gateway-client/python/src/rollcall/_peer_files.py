@@ -11,6 +11,8 @@ from ._errors import CredentialsError
 
 _log = logging.getLogger("rollcall")
 
+_PARTIAL_CHAIN = 0x80000  # Python 3.9 lacks the constant ssl.VERIFY_X509_PARTIAL_CHAIN.
+
 
 class Snapshot(NamedTuple):
     """One version of the files. Each has its own contexts, because a context cannot forget a retired CA."""
@@ -63,6 +65,7 @@ class PeerFiles:
         for context in client, server:
             context.minimum_version = ssl.TLSVersion.TLSv1_3
             context.verify_mode = ssl.CERT_REQUIRED
+            context.verify_flags |= _PARTIAL_CHAIN  # As at the gateway, a trusted CA need not be a root.
             context.load_verify_locations(cadata=material.ca_certificates.decode())
             try:
                 context.load_cert_chain(files.certificate, files.key, reject_encrypted_key)
