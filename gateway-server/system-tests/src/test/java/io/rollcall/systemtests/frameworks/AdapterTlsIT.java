@@ -313,6 +313,23 @@ class AdapterTlsIT {
 
     @Test
     @Tag("long")
+    void jgroups_connectsAgain_afterItsCertificateHasExpired() throws Exception {
+        String namespace = admin.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null));
+        var channel = ((JGroups.ChannelMember) start(Adapter.JGROUPS, enrolling(namespace, 1))).channel;
+        Framework.Member second = start(Adapter.JGROUPS, enrolling(namespace, 2));
+        channel.disconnect();
+        var certificate = PemText.certificate(Files.readString(dir.resolve("node-1/cert.pem")));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Instant.now().isAfter(certificate.getNotAfter().toInstant()));
+
+        channel.connect("scenarios");
+
+        assertThat(channel.getView().size()).isEqualTo(2);
+        second.serve();
+    }
+
+    @Test
+    @Tag("long")
     void jgroups_abandonsAHandshakeThatGetsNoResponse() throws Exception {
         start(Adapter.JGROUPS, settings(1, "true"));
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
