@@ -96,7 +96,7 @@ public final class PeerTls {
         return keys;
     }
 
-    /** Returns a trust manager for clients and servers. A server then requires TLS 1.3, and resumes no session. */
+    /** Returns a trust manager for clients and servers, which requires TLS 1.3. */
     public X509ExtendedTrustManager trustManager() {
         return new PeerTrustManager(authorities, isAllowed.and(own::sharesNamespaceWith));
     }
@@ -106,7 +106,7 @@ public final class PeerTls {
         try {
             SSLContext context = SSLContext.getInstance(PeerTrustManager.PROTOCOL);
             context.init(new KeyManager[] {keys}, new TrustManager[] {trustManager()}, null);
-            // Only a server can prevent resumption entirely, and zero would mean no limit.
+            // The JDK's client stores tickets even for an invalidated session. Zero would mean no limit.
             context.getClientSessionContext().setSessionTimeout(1);
             return context;
         } catch (GeneralSecurityException e) {

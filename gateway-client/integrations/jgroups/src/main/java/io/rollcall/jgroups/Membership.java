@@ -43,6 +43,9 @@ final class Membership implements AutoCloseable {
                 NodeDescription.of(host, address.getPort()).capabilities(CAPABILITY);
         this.client = builder.build();
         try {
+            if (channel.getProtocolStack().getTransport().getSocketFactory() instanceof PeerSockets sockets) {
+                sockets.requireSameNode(client);
+            }
             this.member = client.join(description, SessionListener.onEnd(this::leave));
         } catch (Throwable e) {
             client.close();

@@ -1,6 +1,6 @@
 package io.rollcall.jgroups;
 
-import io.rollcall.client.PeerTls;
+import io.rollcall.client.GatewayClient;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLServerSocket;
@@ -19,8 +19,11 @@ final class PeerSockets extends DefaultSocketFactory {
     /** JGroups limits only the time to connect, and sends to all members on one thread. */
     private static final long HANDSHAKE_SECONDS = 5;
 
-    PeerSockets(PeerTls tls, TP transport) {
-        super(tls.sslContext());
+    private final String identity;
+
+    PeerSockets(GatewayClient client, TP transport) {
+        super(client.peerTls().sslContext());
+        identity = identityOf(client);
         setServerSocketConfigurator(socket -> ((SSLServerSocket) socket).setNeedClientAuth(true));
         setSocketConfigurator(socket -> {
             Future<?> timeout =
@@ -49,6 +52,15 @@ final class PeerSockets extends DefaultSocketFactory {
         require(
                 stack.getTransport().getSocketFactory() instanceof PeerSockets,
                 "a transport with its own socket factory or TLS settings; remove them");
+    }
+
+    /** The directory may have been enrolled again while the channel was disconnected. */
+    void requireSameNode(GatewayClient client) {
+        require(identity.equals(identityOf(client)), "a channel whose node id has changed; create a new channel");
+    }
+
+    private static String identityOf(GatewayClient client) {
+        return client.namespace() + "/" + client.nodeId();
     }
 
     private static void require(boolean isSecure, String problem) {

@@ -105,7 +105,7 @@ public final class ROLLCALL_PING extends Discovery {
             PeerSockets.requireSecurable(stack);
             // The transport opens its port before the membership begins, whose client then renews the files.
             try (GatewayClient client = clientBuilder().build()) {
-                getTransport().setSocketFactory(new PeerSockets(client.peerTls(), getTransport()));
+                getTransport().setSocketFactory(new PeerSockets(client, getTransport()));
             }
         }
     }

@@ -186,18 +186,22 @@ class AdapterTlsIT {
     @EnumSource
     @Tag("long")
     void p1_aPeerThatHasConnectedBefore_isRefusedOnceItsCertificateExpires(Adapter adapter) throws Exception {
-        start(adapter, settings(1, "true"));
-        int port = ports(settings(1, "true")).get(0);
-        var certs = admin.gateway().certs();
-        Instant expiry = Instant.now().plusSeconds(20);
-        SSLContext peer = new PeerCredentials(certs)
-                .issue(certs.namespace("alpha").nodeSpec(9).validity(Instant.now(), expiry));
-        assertAccepts(adapter, port, peer.getSocketFactory());
+        // The member needs its own process, because the gateway disables session tickets in this JVM.
+        try (MemberProcess member =
+                new MemberProcess(adapter.framework(), 1, settings(1, "true"), dir.resolve("storage"), false)) {
+            await().until(() -> member.status().isPresent());
+            int port = ports(settings(1, "true")).get(0);
+            var certs = admin.gateway().certs();
+            Instant expiry = Instant.now().plusSeconds(20);
+            SSLContext peer = new PeerCredentials(certs)
+                    .issue(certs.namespace("alpha").nodeSpec(9).validity(Instant.now(), expiry));
+            assertAccepts(adapter, port, peer.getSocketFactory());
 
-        await().until(() -> Instant.now().isAfter(expiry));
+            await().until(() -> Instant.now().isAfter(expiry));
 
-        assertThat(staysOpen(adapter, port, peer.getSocketFactory(), Duration.ofSeconds(30)))
-                .isFalse();
+            assertThat(staysOpen(adapter, port, peer.getSocketFactory(), Duration.ofSeconds(30)))
+                    .isFalse();
+        }
     }
 
     @ParameterizedTest
@@ -309,6 +313,29 @@ class AdapterTlsIT {
         config.getNetworkConfig().setSSLConfig(new SSLConfig().setEnabled(true));
         assertThatThrownBy(() -> new HazelcastFramework.Instance(config).close())
                 .hasMessageContaining("Enterprise");
+    }
+
+    @Test
+    @Tag("long")
+    void jgroups_connectsAgain_afterItsCertificateHasExpired_butNotAsAnotherNode() throws Exception {
+        String namespace = admin.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null));
+        var channel = ((JGroups.ChannelMember) start(Adapter.JGROUPS, enrolling(namespace, 1))).channel;
+        Framework.Member second = start(Adapter.JGROUPS, enrolling(namespace, 2));
+        channel.disconnect();
+        var certificate = PemText.certificate(Files.readString(dir.resolve("node-1/cert.pem")));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Instant.now().isAfter(certificate.getNotAfter().toInstant()));
+
+        channel.connect("scenarios");
+
+        assertThat(channel.getView().size()).isEqualTo(2);
+        second.serve();
+
+        channel.disconnect();
+        Files.move(dir.resolve("node-1"), dir.resolve("old"));
+        Enrollment.in(dir.resolve("node-1"), JvmSetup.TIMEOUT)
+                .enroll(admin.token(namespace, 1).format());
+        assertThatThrownBy(() -> channel.connect("scenarios")).hasMessageContaining("create a new channel");
     }
 
     @Test

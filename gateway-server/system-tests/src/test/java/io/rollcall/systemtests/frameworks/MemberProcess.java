@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,8 @@ final class MemberProcess implements AutoCloseable {
                         settings.get("credentials"),
                         settings.get("targets"),
                         storage.toString(),
-                        haltBeforeReady ? HALT_BEFORE_READY : "--run"));
+                        haltBeforeReady ? HALT_BEFORE_READY : "--run",
+                        settings.getOrDefault("peer-tls", "")));
     }
 
     int id() {
@@ -88,7 +90,11 @@ final class MemberProcess implements AutoCloseable {
         }
         Framework framework =
                 (Framework) Class.forName(arguments[0]).getDeclaredConstructor().newInstance();
-        Map<String, String> settings = Map.of("credentials", arguments[2], "targets", arguments[3], "exit-jvm", "true");
+        Map<String, String> settings =
+                new HashMap<>(Map.of("credentials", arguments[2], "targets", arguments[3], "exit-jvm", "true"));
+        if (!arguments[6].isEmpty()) {
+            settings.put("peer-tls", arguments[6]);
+        }
         Framework.Member member;
         try {
             member = framework.start(Integer.parseInt(arguments[1]), settings, Path.of(arguments[4]));
