@@ -27,7 +27,7 @@ class MainTest {
     @Test
     void withoutNamespaces_createsAlphaAndBeta() {
         assertThat(run(dir.toString())).isZero();
-        assertThat(out.toString()).contains("Wrote 60 files").contains("alpha (nodes: 5), beta (nodes: 5)");
+        assertThat(out.toString()).contains("Wrote 74 files").contains("alpha (nodes: 5), beta (nodes: 5)");
 
         assertThat(run(dir.toString())).isZero();
         assertThat(out.toString()).contains("Nothing to do");

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * PeerTls tls = client.peerTls();
  * SSLServerSocket server = (SSLServerSocket) tls.sslContext().getServerSocketFactory().createServerSocket(5000);
  * server.setNeedClientAuth(true);
- * Socket socket = tls.onlyNode(node.id()).sslContext().getSocketFactory().createSocket(node.host(), node.port());
+ * var toNode3 = tls.onlyNode(3).sslContext().getSocketFactory().createSocket("10.0.0.3", 5000);
  * }</pre>
  *
  * <p>Each handshake uses the latest usable files, even after the client is closed, and never contacts the gateway. A

@@ -53,6 +53,7 @@ class SnippetsTest {
                 import io.rollcall.client.testing.*;
                 import java.nio.file.*;
                 import java.util.*;
+                import javax.net.ssl.*;
 
                 class %s {
                     GatewayClient client;

@@ -321,8 +321,8 @@ class ClientChainTest {
 
     @Test
     void i4_theNumberOfNames_isLimitedOnlyUnderNameConstraints() throws Exception {
-        CertificateSpec node = alpha.nodeSpec(1);
-        for (int i = 0; i < 100; i++) {
+        CertificateSpec node = alpha.nodeSpec(1); // This has two names.
+        for (int i = 0; i < 99; i++) {
             node = node.host("a.example");
         }
         CertificateAuthority named = CertificateAuthority.selfSigned(ca("named").permittedUris("rollcall.dev"), CLOCK);

@@ -70,6 +70,7 @@ class SettingsReferenceTest {
         assertThat(mentioned).hasSizeGreaterThan(40);
         Setting.names().forEach(mentioned::remove);
         mentioned.removeAll(namespaceKeys());
+        mentioned.remove("peer-tls"); // a setting of the adapters
         Stream.of(Kind.values()).map(Kind::logName).forEach(mentioned::remove); // audit events have similar names
         mentioned.removeIf(name -> Files.exists(Checkout.path("scripts").resolve(name)));
         assertThat(mentioned).isEmpty();
