@@ -33,7 +33,7 @@ export class GatewayClient {
     this.#target = target;
     this.#directory = directory;
     const {subjectAltName} = new X509Certificate(readFileSync(join(directory, 'cert.pem')));
-    this.nodeId = Number(/\/node\/(\d+)$/.exec(subjectAltName)?.[1]);
+    this.nodeId = Number(/\/node\/(\d+)(?:,|$)/.exec(subjectAltName)?.[1]);
   }
 
   /**

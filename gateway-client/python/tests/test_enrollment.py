@@ -288,7 +288,7 @@ class EnrollmentTest(GatewayCase):
             with context.wrap_socket(connection, server_side=protocol == ssl.PROTOCOL_TLS_SERVER) as tls:
                 tls.sendall(b"x")
                 tls.recv(1)
-                ((_, uri),) = tls.getpeercert()["subjectAltName"]
+                (uri,) = (name for kind, name in tls.getpeercert()["subjectAltName"] if kind == "URI")
                 return uri.partition("/ns/")[2]
 
         with ThreadPoolExecutor(2) as nodes:
