@@ -11,6 +11,7 @@ import io.rollcall.client.Enrollment;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.PeerTls;
 import io.rollcall.issuer.PemText;
 import io.rollcall.ratis.RatisMember;
 import io.rollcall.server.tenant.state.IssuanceRules;
@@ -41,10 +42,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.jgroups.Version;
 import org.jgroups.stack.IpAddress;
@@ -242,6 +245,8 @@ class AdapterTlsIT {
         LoopbackTraffic wire = new LoopbackTraffic(ports(enrolling(namespace, 3)));
         assertThat(wire.contains(Framework.PAYLOAD, third::serve)).isFalse();
 
+        assertRefusesOtherEnrolledIdentities(adapter, namespace);
+
         // The certificates must outlast the frameworks' delays before they reconnect.
         for (int id = 1; id <= 3; id++) {
             Enrollment.in(dir.resolve("node-" + id), JvmSetup.TIMEOUT).renew();
@@ -254,6 +259,45 @@ class AdapterTlsIT {
                 member.serve();
             });
         }
+    }
+
+    private void assertRefusesOtherEnrolledIdentities(Adapter adapter, String namespace) throws Exception {
+        int port = ports(enrolling(namespace, 1)).get(0);
+        for (String identity : List.of("node/9", "reader/9", "operator/9")) {
+            try (GatewayClient peer = GatewayClient.builder()
+                    .enroll(admin.token(namespace, identity).format(), dir.resolve(identity))
+                    .build()) {
+                SocketFactory sockets = peer.peerTls().sslContext().getSocketFactory();
+                if (peer.nodeId().isPresent()) {
+                    assertAccepts(adapter, port, sockets);
+                } else {
+                    assertThat(staysOpen(adapter, port, sockets, Duration.ofSeconds(30)))
+                            .as(identity)
+                            .isFalse();
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void ratis_servesAnExternalClient_thatFollowsTheGuide() throws Exception {
+        var member = (RatisFramework.Running) start(Adapter.RATIS, settings(1, "true"));
+        try (GatewayClient gateway =
+                GatewayClient.builder().settings(settings(2, "true")::get).build()) {
+            PeerTls tls = gateway.peerTls();
+            Parameters parameters = new Parameters();
+            GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true));
+            try (RaftClient client = RaftClient.newBuilder()
+                    .setProperties(new RaftProperties())
+                    .setParameters(parameters)
+                    .setRaftGroup(RatisMember.findGroup(gateway).orElseThrow())
+                    .build()) {
+                client.io().send(Message.valueOf("external"));
+            }
+        }
+
+        assertThat(member.values()).containsExactly("external");
     }
 
     private Map<String, String> enrolling(String namespace, int id) throws Exception {
