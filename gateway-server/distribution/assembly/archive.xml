@@ -12,6 +12,7 @@
       <includes>
         <include>bin/**</include>
         <include>lib/create-class-archive</include>
+        <include>%regex[share/recipes/[a-z]+]</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
@@ -22,6 +23,7 @@
       <excludes>
         <exclude>bin/**</exclude>
         <exclude>lib/create-class-archive</exclude>
+        <exclude>%regex[share/recipes/[a-z]+]</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -11,6 +11,7 @@
       <outputDirectory/>
       <includes>
         <include>bin/rollcall</include>
+        <include>%regex[share/recipes/[a-z]+]</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
@@ -27,6 +28,7 @@
         <include>lib/tool.options</include>
         <include>share/bash-completion/completions/rollcall</include>
         <include>share/man/man1/*</include>
+        <include>share/recipes/*.service</include>
       </includes>
       <excludes>
         <exclude>**/rollcall-gateway*</exclude>

@@ -32,6 +32,7 @@
       <includes>
         <include>bin/**</include>
         <include>lib/create-class-archive</include>
+        <include>%regex[share/recipes/[a-z]+]</include>
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>
@@ -41,6 +42,7 @@
       <excludes>
         <exclude>bin/**</exclude>
         <exclude>lib/create-class-archive</exclude>
+        <exclude>%regex[share/recipes/[a-z]+]</exclude>
       </excludes>
       <fileMode>0644</fileMode>
     </fileSet>

@@ -1,13 +1,14 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.supervisor.SupervisorException;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayException;
 import io.rollcall.text.Printable;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -29,7 +30,9 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
 
     /** Searches the raw arguments for {@code --json}, because the error may be that the arguments cannot be parsed. */
     ErrorHandler(String... arguments) {
-        isJson = List.of(arguments).contains("--json");
+        isJson = Stream.of(arguments)
+                .takeWhile(argument -> !argument.equals("--"))
+                .anyMatch("--json"::equals);
     }
 
     @Override
@@ -79,6 +82,9 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         }
         if (problem instanceof AdminException e) {
             return fail(line, message, e.exitCode(), Map.of("reason", e.reason()));
+        }
+        if (problem instanceof SupervisorException e) {
+            return fail(line, message, e.needsOperator() ? ExitCode.REFUSED : ExitCode.SERVER_FAILED);
         }
         if (problem instanceof CredentialsException) {
             return fail(line, message, ExitCode.CREDENTIALS);

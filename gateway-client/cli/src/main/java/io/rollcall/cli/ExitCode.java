@@ -12,6 +12,7 @@ final class ExitCode {
     static final int CREDENTIALS = 4;
     static final int NOT_FOUND = 5;
     static final int CHECK_FAILED = 6;
+    static final int SERVER_FAILED = 7;
     static final int INTERNAL_ERROR = 70;
     static final int WRITE_FAILED = 74;
 
@@ -24,6 +25,7 @@ final class ExitCode {
             case UNREACHABLE -> "unreachable";
             case CREDENTIALS -> "invalid_credentials";
             case NOT_FOUND -> "not_found";
+            case SERVER_FAILED -> "server_failed";
             case INTERNAL_ERROR -> "internal_error";
             case WRITE_FAILED -> "write_failed";
             default -> "refused";

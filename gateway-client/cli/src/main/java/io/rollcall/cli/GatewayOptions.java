@@ -84,6 +84,11 @@ final class GatewayOptions {
                 .filter(enrollment -> enrollment.state().isPresent());
     }
 
+    Path directory() {
+        return Optional.ofNullable(credentials)
+                .orElseThrow(() -> new IllegalArgumentException("a join token requires --credentials DIR"));
+    }
+
     boolean hasCredentials() {
         return credentials != null || certificate != null;
     }

@@ -19,12 +19,13 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:success",
-            "1:the gateway refused the call",
+            "1:the gateway refused the call, or 'run' refused to continue",
             "2:invalid arguments",
             "3:no gateway is reachable",
             "4:the credentials are invalid or were refused",
             "5:the node, namespace or token was not found, or there is no leader",
             "6:doctor found a problem",
+            "7:the server that 'run' started has failed",
             "70:internal error",
             "74:standard output or a file cannot be written"
         },
@@ -33,7 +34,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "  ROLLCALL_TARGET, ROLLCALL_CREDENTIALS, ROLLCALL_SERVER_NAME   defaults for --target, --credentials and"
                     + " --server-name",
             "  ROLLCALL_ADMIN   default for --admin",
-            "  ROLLCALL_JOIN_TOKEN   default for the join token of 'enroll'",
+            "  ROLLCALL_JOIN_TOKEN   the join token of 'run', and the default for that of 'enroll'",
             "  https_proxy, no_proxy   the HTTP proxy for all connections, and the hosts that bypass it",
         })
 public final class Main {
@@ -45,6 +46,7 @@ public final class Main {
 
     static {
         COMMANDS.put("enroll", EnrollCommand.class);
+        COMMANDS.put("run", RunCommand.class);
         COMMANDS.put("register", RegisterCommand.class);
         COMMANDS.put("doctor", DoctorCommand.class);
         COMMANDS.put("nodes", NodesCommand.class);

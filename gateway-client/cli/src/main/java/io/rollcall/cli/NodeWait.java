@@ -3,8 +3,11 @@ package io.rollcall.cli;
 import io.rollcall.client.ClusterChange.BootstrapState;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.Node;
+import io.rollcall.client.NodeStatus;
+import io.rollcall.process.SupervisorStatus;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,7 +41,10 @@ record NodeWait(String reason, String text) {
                 ? forMembers(view)
                 : forBootstrap(isHolderJoining ? "bootstrap node " + holder : "the bootstrap");
         for (Node node : nodes) {
-            if (node.unready() && node.epoch() == bootstrap.epoch()) {
+            Optional<String> stopped = SupervisorStatus.of(node.metadata()).describeWait();
+            if (stopped.isPresent() && node.status() == NodeStatus.ACTIVE && (node.joining() || node.unready())) {
+                waits.put(node.id(), new NodeWait("server_stopped", stopped.get()));
+            } else if (node.unready() && node.epoch() == bootstrap.epoch()) {
                 waits.put(node.id(), new NodeWait("unready", "unready"));
             } else if (!node.leaderEligible()) {
                 if (node.joining()) {

@@ -28,7 +28,7 @@ class ArchitectureTest {
                     "io.rollcall.pem",
                     "io.rollcall.text",
                     "io.rollcall.tls",
-                    "io.rollcall.cli",
+                    "io.rollcall.cli..",
                     "io.rollcall.process",
                     "picocli..",
                     "com.fasterxml.jackson..",

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * its listener also receives {@link SessionListener#epochEnded}. To start again, leave the old cluster, close the
  * member and create a new one.
  *
- * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, and {@link #close}, block.
- * The listener may call {@code close}, but must not wait in the other blocking methods.
+ * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, {@link #update} and
+ * {@link #close} block. The listener may call {@code close}, but must not wait in the other blocking methods.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -315,6 +315,19 @@ public final class ClusterMember implements AutoCloseable {
             throw new IllegalStateException("node " + nodeId + " has never been ready; call reportReady first");
         }
         reports.setUnready(!isReady);
+    }
+
+    /**
+     * Replaces the node's address, capabilities and metadata, like {@link NodeSession#update}.
+     *
+     * @throws GatewayException if the gateway refused the call or was unreachable
+     * @throws IllegalStateException if the node has not registered yet, or its session has ended
+     */
+    public void update(NodeDescription description) {
+        if (loop.latest().isEmpty()) {
+            throw new IllegalStateException("node " + nodeId + " has not registered yet");
+        }
+        loop.update(description);
     }
 
     private void store(ClusterStart start, EpochFile.State state) {

@@ -1,5 +1,6 @@
 package io.rollcall.process;
 
+import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -21,9 +22,14 @@ public final class StopSignal {
      * @return the command's exit code, or 0 if the command was interrupted
      */
     public static int run(Callable<Integer> command) throws Exception {
+        return run(command, Duration.ZERO);
+    }
+
+    /** Like {@link #run(Callable)}, for a command that needs additional time to stop. */
+    public static int run(Callable<Integer> command, Duration stopTime) throws Exception {
         Thread thread = Thread.currentThread();
         CompletableFuture<OptionalInt> result = new CompletableFuture<>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(thread, result), "stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(thread, result, stopTime), "stop"));
         OptionalInt exitCode = OptionalInt.empty();
         try {
             exitCode = OptionalInt.of(command.call());
@@ -39,10 +45,10 @@ public final class StopSignal {
         return exitCode.getAsInt();
     }
 
-    private static void stop(Thread thread, CompletableFuture<OptionalInt> result) {
+    private static void stop(Thread thread, CompletableFuture<OptionalInt> result, Duration stopTime) {
         if (!result.isDone()) {
             thread.interrupt();
-            result.completeOnTimeout(OptionalInt.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            result.completeOnTimeout(OptionalInt.empty(), stopTime.toSeconds() + TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join()
                     .ifPresent(Runtime.getRuntime()::halt);
         }

@@ -1,4 +1,4 @@
-/** Signal handling for the command line and the demo. */
+/** Signal handling for the command line and the demo, and the status of a supervised server. */
 @NullMarked
 package io.rollcall.process;
 

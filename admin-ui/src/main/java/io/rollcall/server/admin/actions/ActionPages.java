@@ -52,6 +52,7 @@ public final class ActionPages {
             consequences.add(
                     "Running nodes will be notified and will register again in the new cluster, but members of the old"
                             + " cluster are refused until they leave it. Data that the old cluster committed may be lost.");
+            consequences.add("Each member that runs under 'rollcall run' stops its server, and keeps its data.");
         }
         return new ActionForm(
                         "Reset the bootstrap state of " + namespace.name() + "?",

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.actions;
 import com.google.common.hash.Hashing;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
+import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
@@ -46,6 +47,12 @@ public record NodeActionPages(ActionPage page, NodeActions actions, Clock clock)
                 row -> row.registration().filter(NodeView::leader).isPresent(),
                 "The leader is %s. No leader is listed until the cluster reports a new one.");
         effects.addAll(enrollment.namespace(namespace).isPresent() ? ofEnrolled(action) : ofExternal(action));
+        describe(
+                effects,
+                rows,
+                row -> row.holdsLease()
+                        && row.registration().orElseThrow().details().metadata().containsKey(SupervisorStatus.ROLE_KEY),
+                "When it leaves its cluster, 'rollcall run' stops the server of %s, and keeps the data.");
         if (isRemoval) {
             describe(effects, rows, NodeRow::isRevoked, "This lifts the revocation of %s.");
             describe(

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.backend;
 
 import com.google.common.base.Suppliers;
+import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReadiness.Reason;
@@ -66,6 +67,10 @@ final class ReadinessRules {
     }
 
     private Optional<Wait> waitOf(Node node) {
+        Optional<String> stopped = stoppedFor(node);
+        if (stopped.isPresent()) {
+            return Optional.of(new Wait(Reason.SERVER_STOPPED, "server stopped", "the node is " + stopped.get()));
+        }
         if (node.role().isUnready() && node.epoch() == state.bootstrap().epoch()) {
             return Optional.of(
                     new Wait(Reason.UNREADY, "unready", "the node has taken back its ready report; check its log"));
@@ -86,12 +91,37 @@ final class ReadinessRules {
         return Optional.of(isCreatingCluster(node) ? CREATING_CLUSTER : waitForCluster.get());
     }
 
+    /** Returns why {@code rollcall run} keeps the node's server stopped, in the node's own words. */
+    private static Optional<String> stoppedFor(Node node) {
+        boolean isWaiting = node.status() == NodeStatus.ACTIVE
+                && (node.role().isJoining() || node.role().isUnready());
+        return isWaiting ? SupervisorStatus.of(node.details().metadata()).describeWait() : Optional.empty();
+    }
+
+    /** Comes first, because the usual advice to reset the namespace is wrong during a recovery. */
+    private Optional<Issue> stoppedServer() {
+        return state.liveNodes()
+                .filter(node -> stoppedFor(node).isPresent())
+                .findFirst()
+                .map(
+                        node -> new Issue(
+                                isStalled() ? Severity.PROBLEM : Severity.WARNING,
+                                "node " + node.id() + " cannot start its server",
+                                node.joinedAt(),
+                                "it is " + stoppedFor(node).orElseThrow(),
+                                "start 'rollcall run' on all members; do not reset the namespace, which would end their cluster"));
+    }
+
     private boolean isCreatingCluster(Node node) {
         return state.joiningBootstrapNode().filter(node::equals).isPresent();
     }
 
     /** Returns an issue if nodes wait for members or a bootstrap node that are suspected or gone. */
     Optional<Issue> stalledJoin() {
+        return stoppedServer().or(this::waitingForEpoch);
+    }
+
+    private Optional<Issue> waitingForEpoch() {
         return longestWaiting().filter(node -> isStalled()).flatMap(node -> EpochWait.in(state, policy)
                 .map(wait -> new Issue(
                         wait.kind() == EpochWait.Kind.RESET ? Severity.PROBLEM : Severity.WARNING,

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.namespaces;
 
+import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.admin.view.NodeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,9 @@ public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, Stri
 
     public static NodeExcerpt of(NodeView node) {
         List<Map.Entry<String, String>> sorted = node.details().metadata().entrySet().stream()
+                // Of a supervisor's status, only the role is of interest here.
+                .filter(entry -> !entry.getKey().startsWith(SupervisorStatus.PREFIX)
+                        || entry.getKey().equals(SupervisorStatus.ROLE_KEY))
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> Map.entry(shorten(entry.getKey()), shorten(entry.getValue())))
                 .toList();

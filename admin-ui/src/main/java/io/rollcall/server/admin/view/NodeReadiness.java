@@ -24,6 +24,7 @@ public record NodeReadiness(boolean ready, boolean joining, boolean leaderEligib
         BOOTSTRAP_PENDING,
         JOINING,
         UNREADY,
+        SERVER_STOPPED,
         MEMBERS_SUSPECTED,
         NO_READY_MEMBER,
         EARLIER_EPOCH

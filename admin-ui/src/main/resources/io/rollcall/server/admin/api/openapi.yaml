@@ -1185,7 +1185,7 @@ components:
       properties:
         reason:
           type: string
-          enum: [creating_cluster, bootstrap_pending, joining, unready, members_suspected, no_ready_member, earlier_epoch]
+          enum: [creating_cluster, bootstrap_pending, joining, unready, server_stopped, members_suspected, no_ready_member, earlier_epoch]
         summary: {type: string}
         advice: {type: string}
     ClaimView:

@@ -30,7 +30,7 @@ class DocumentationTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern METHOD_LABEL = Pattern.compile("`\\w+\\.([a-z]\\w+)`");
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
-    private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEP]\\d)[),]");
+    private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPS]\\d)[),]");
     private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d)\\*\\*");
 
     private static List<SourceFile> files;

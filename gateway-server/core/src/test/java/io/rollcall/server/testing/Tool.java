@@ -21,9 +21,13 @@ public enum Tool {
     ETCD("etcd", "etcd-server"),
     ETCDCTL("etcdctl", "etcd-client"),
     ETCDUTL("etcdutl", "etcd-client"),
+    GALERA_TRANSFER("wsrep_sst_rsync", "mariadb-server"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
     MAN("man", "man-db"),
+    MARIADB("mariadbd", "mariadb-server"),
+    MONGOD("mongod", "mongodb-org-server"),
+    MONGOSH("mongosh", "mongodb-mongosh"),
     NSENTER("nsenter", "util-linux"),
     OPENSSL("openssl", "openssl"),
     PRLIMIT("prlimit", "util-linux"),
@@ -59,8 +63,8 @@ public enum Tool {
     public Optional<String> find() {
         Stream<Path> searchPath =
                 Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of);
-        Stream<Path> others =
-                Stream.of(Path.of("/usr/sbin"), UNPACKED.resolve("usr/bin"), UNPACKED.resolve("usr/sbin"));
+        Stream<Path> others = Stream.of("/usr/sbin", "usr/bin", "usr/sbin", "mongodb/bin", "mongosh/node_modules/.bin")
+                .map(UNPACKED::resolve);
         return Stream.concat(searchPath, others)
                 .map(directory -> directory.resolve(program).toAbsolutePath())
                 .filter(Files::isExecutable)

@@ -1,0 +1,194 @@
+package io.rollcall.cli;
+
+import io.rollcall.cli.supervisor.LocalNode;
+import io.rollcall.cli.supervisor.MemberSupervisor;
+import io.rollcall.cli.supervisor.Recipe;
+import io.rollcall.cli.supervisor.ServiceSupervisor;
+import io.rollcall.cli.supervisor.Volume;
+import io.rollcall.client.Enrollment;
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.net.Host;
+import io.rollcall.net.HostPort;
+import io.rollcall.process.StopSignal;
+import io.rollcall.process.SupervisorStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "run",
+        showEndOfOptionsDelimiterInUsageHelp = true,
+        description = {
+            "Runs an unmodified server as a node.",
+            "Enrolls with ROLLCALL_JOIN_TOKEN if that is set, starts the command, and lists it while the check passes."
+                    + " With --volume, the server is a member of the namespace's cluster, and finds its role and its"
+                    + " peers in ROLLCALL_ROLE and ROLLCALL_PEERS. The directory share/recipes has recipes for Galera,"
+                    + " etcd and MongoDB."
+        },
+        footer = {
+            "  rollcall run --credentials web --address 10.0.0.7:8000 \\",
+            "    --check 'curl -fs localhost:8000' -- python3 -m http.server",
+            "  rollcall run --credentials /srv/etcd/credentials --address 10.0.0.7:2379 \\",
+            "    --volume /srv/etcd --check 'recipes/etcd check' -- recipes/etcd server"
+        })
+final class RunCommand extends GatewayCommand {
+    private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(5);
+
+    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The server, which must stay in the foreground.")
+    private List<String> command = List.of();
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST:PORT",
+            required = true,
+            description = "Where clients reach the server.")
+    private String address = "";
+
+    @Option(
+            names = "--check",
+            paramLabel = "CMD",
+            required = true,
+            description =
+                    "Shell command that exits with 0 while the server works. It may print 'leader TERM' or 'quorum lost'.")
+    private String check = "";
+
+    @Option(names = "--volume", paramLabel = "DIR", description = "Existing directory. The server uses DIR/data.")
+    private @Nullable Path volume;
+
+    @Option(names = "--adopt", description = "Accepts existing data as the namespace's cluster.")
+    private boolean mayAdopt;
+
+    @Option(
+            names = "--position",
+            paramLabel = "CMD",
+            description =
+                    "Shell command that prints how far the stopped server's data has advanced. After a full stop, the most advanced member starts first.")
+    private @Nullable String position;
+
+    @Option(names = "--members", paramLabel = "ID", split = ",", description = "IDs of all members, for --position.")
+    private List<Integer> members = new ArrayList<>();
+
+    @Option(names = "--capability", paramLabel = "NAME", split = ",", description = "Capabilities of the node.")
+    private List<String> capabilities = new ArrayList<>();
+
+    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
+    private Map<String, String> metadata = new LinkedHashMap<>();
+
+    @Option(
+            names = "--check-interval",
+            paramLabel = "TIME",
+            converter = SecondsConverter.class,
+            description = "Time between checks. Default: 5s.")
+    private long checkInterval = 5;
+
+    @Option(
+            names = "--check-timeout",
+            paramLabel = "TIME",
+            converter = SecondsConverter.class,
+            description = "Time after which a check is killed, and fails. Default: 20s.")
+    private long checkTimeout = 20;
+
+    @Option(
+            names = "--stop-timeout",
+            paramLabel = "TIME",
+            converter = SecondsConverter.class,
+            description = "Time for a clean stop, after which the server is killed. Default: 2m.")
+    private long stopTimeout = 120;
+
+    private String lastMessage = "";
+
+    @Override
+    public Integer call() throws Exception {
+        if ((position == null) != members.isEmpty() || (volume == null && (mayAdopt || position != null))) {
+            throw new IllegalArgumentException(
+                    "--position and --members require each other; they and --adopt require --volume");
+        }
+        if (metadata.keySet().stream().anyMatch(key -> key.startsWith(SupervisorStatus.PREFIX))) {
+            throw new IllegalArgumentException("--metadata: keys that start with 'rollcall.' are reserved");
+        }
+        Recipe recipe = new Recipe(
+                command,
+                check,
+                Optional.ofNullable(position),
+                Duration.ofSeconds(checkInterval),
+                Duration.ofSeconds(checkTimeout),
+                Duration.ofSeconds(stopTimeout));
+        NodeDescription description = describe();
+        try {
+            return StopSignal.run(() -> supervise(recipe, description), recipe.stopTimeout());
+        } catch (IOException | UncheckedIOException e) {
+            String reason = e instanceof FileSystemException ? e.toString() : e.getMessage();
+            output.error("cannot use the volume: " + reason, ExitCode.WRITE_FAILED, "write_failed");
+            return ExitCode.WRITE_FAILED;
+        }
+    }
+
+    private NodeDescription describe() {
+        if (!address.matches("(\\[.*]|[^:]*):\\d+")) {
+            throw new IllegalArgumentException("--address: " + address + " (expected: HOST:PORT)");
+        }
+        HostPort parsed = HostPort.parse(address, 1);
+        return new NodeDescription(Host.advertisable(parsed.host()), parsed.port(), capabilities, metadata, 0, true);
+    }
+
+    private int supervise(Recipe recipe, NodeDescription description) throws IOException, InterruptedException {
+        try (Volume locked = volume == null ? null : new Volume(volume)) {
+            if (locked != null) {
+                locked.validate(mayAdopt);
+            }
+            enroll(recipe.checkInterval());
+            try (GatewayClient client = gateway.open()) {
+                LocalNode node = new LocalNode(client, description, this::log);
+                if (locked == null) {
+                    new ServiceSupervisor(node, recipe).run();
+                } else {
+                    new MemberSupervisor(node, recipe, locked, members).run();
+                }
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    /** A node that is already enrolled continues after a failure, because it must be able to start without a gateway. */
+    private void enroll(Duration retryDelay) throws InterruptedException {
+        String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");
+        boolean isEnrolled = gateway.enrollment().isPresent();
+        while (!token.isBlank()) {
+            try {
+                Enrollment.in(gateway.directory(), isEnrolled ? VERIFY_TIMEOUT : gateway.timeout())
+                        .enroll(token);
+                return;
+            } catch (EnrollmentException e) {
+                if (isEnrolled) {
+                    log("continuing with the existing credentials: " + e.getMessage());
+                    return;
+                } else if (!e.isTransient()) {
+                    throw e;
+                }
+                log("waiting to enroll: " + e.getMessage());
+                Thread.sleep(retryDelay.toMillis());
+            }
+        }
+    }
+
+    /** Omits repetitions, because the supervisor logs what it waits for at each attempt. */
+    private synchronized void log(String message) {
+        if (!message.equals(lastMessage)) {
+            lastMessage = message;
+            output.print(Map.of("message", message), "rollcall: " + message);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.rollcall.cli.supervisor;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs the check command during one run of the server, and interprets the results. */
+final class HealthCheck {
+    /** The number of failures in a row that make a server unready. */
+    private static final int MAX_FAILURES = 3;
+
+    private static final int FAILURES_PER_LOG_LINE = 10;
+    private static final Duration STARTUP_INTERVAL = Duration.ofSeconds(1);
+    private static final Pattern LEADER = Pattern.compile("leader ([1-9][0-9]{0,17})");
+
+    private final Recipe recipe;
+    private final Consumer<String> log;
+    private boolean hasPassed;
+    private long failures;
+    private long lostQuorumReports;
+    private OptionalLong leaderTerm = OptionalLong.empty();
+
+    HealthCheck(Recipe recipe, Consumer<String> log) {
+        this.recipe = recipe;
+        this.log = log;
+    }
+
+    /** Returns the time to wait before the next check. */
+    Duration delay() {
+        return hasPassed || failures > FAILURES_PER_LOG_LINE ? recipe.checkInterval() : STARTUP_INTERVAL;
+    }
+
+    void run(Map<String, String> variables) throws InterruptedException {
+        try {
+            Subprocess.Result result = Subprocess.runHook(recipe.check(), variables, recipe.checkTimeout());
+            if (result.status() == 0) {
+                recordSuccess(result.lines());
+            } else {
+                recordFailure(result.describe(), result.lines().contains("quorum lost"));
+            }
+        } catch (IOException e) {
+            recordFailure(String.valueOf(e.getMessage()), false);
+        }
+    }
+
+    private void recordSuccess(List<String> lines) {
+        if (!isReady()) {
+            log.accept("the check passed");
+        }
+        hasPassed = true;
+        failures = 0;
+        lostQuorumReports = 0;
+        leaderTerm = lines.stream()
+                .map(LEADER::matcher)
+                .filter(Matcher::matches)
+                .mapToLong(leader -> Long.parseLong(leader.group(1)))
+                .findFirst();
+    }
+
+    private void recordFailure(String reason, boolean hasLostQuorum) {
+        failures++;
+        lostQuorumReports = hasLostQuorum ? lostQuorumReports + 1 : 0;
+        if (failures % FAILURES_PER_LOG_LINE == MAX_FAILURES) {
+            log.accept("the server is not ready, because the check failed: " + reason);
+        }
+    }
+
+    boolean isReady() {
+        return hasPassed && failures < MAX_FAILURES;
+    }
+
+    /** A broken check must not stop a working server, so only explicit reports count. */
+    boolean hasLostQuorum() {
+        return lostQuorumReports >= MAX_FAILURES;
+    }
+
+    /** Returns the term in which this server leads its cluster, or empty if it does not. */
+    OptionalLong leaderTerm() {
+        return isReady() ? leaderTerm : OptionalLong.empty();
+    }
+}

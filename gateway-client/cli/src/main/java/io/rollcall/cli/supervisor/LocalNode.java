@@ -1,0 +1,31 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeDescription;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The node that the supervisor acts as.
+ *
+ * @param log prints a message. It is called from several threads.
+ */
+public record LocalNode(GatewayClient client, NodeDescription description, Consumer<String> log) {
+    public LocalNode {
+        if (client.nodeId().isEmpty()) {
+            throw new IllegalArgumentException("the credentials belong to an operator or a reader (expected: a node)");
+        }
+    }
+
+    int id() {
+        return client.nodeId().orElseThrow();
+    }
+
+    /** Returns the environment variables that every server and hook receives. */
+    Map<String, String> variables() {
+        return Map.of(
+                "ROLLCALL_NODE_ID", Integer.toString(id()),
+                "ROLLCALL_HOST", description.host(),
+                "ROLLCALL_PORT", Integer.toString(description.port()));
+    }
+}

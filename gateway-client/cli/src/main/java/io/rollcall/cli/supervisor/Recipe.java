@@ -1,0 +1,43 @@
+package io.rollcall.cli.supervisor;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The commands that adapt a server to the supervisor, and their time limits.
+ *
+ * @param command the server's program and arguments
+ * @param check a shell command that exits with 0 while the server works
+ * @param position a shell command that prints how far the stopped server's data has advanced. Empty for a server that
+ *     recovers from a full stop by itself.
+ */
+public record Recipe(
+        List<String> command,
+        String check,
+        Optional<String> position,
+        Duration checkInterval,
+        Duration checkTimeout,
+        Duration stopTimeout) {
+
+    /** Checks the program in advance, so that a node which cannot start takes no bootstrap grant. */
+    public Recipe {
+        String program = command.get(0);
+        String directories = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
+        if (Stream.of(directories.split(":", -1))
+                .map(directory -> Path.of(directory).resolve(program))
+                .noneMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file))) {
+            throw new IllegalArgumentException("cannot run " + program + ": not found, or not executable");
+        }
+        if (check.isBlank() || position.filter(String::isBlank).isPresent()) {
+            throw new IllegalArgumentException("--check and --position must not be empty");
+        }
+        if (Stream.of(checkInterval, checkTimeout, stopTimeout).anyMatch(time -> time.toSeconds() < 1)) {
+            throw new IllegalArgumentException(
+                    "--check-interval, --check-timeout and --stop-timeout must be at least 1s");
+        }
+    }
+}

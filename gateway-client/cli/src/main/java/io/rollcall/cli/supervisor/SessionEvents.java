@@ -1,0 +1,38 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.SessionListener;
+import io.rollcall.client.SessionState;
+import java.util.function.Consumer;
+
+/** Logs the outages of a session, and turns its end into the supervisor's exit. */
+class SessionEvents implements SessionListener {
+    private final Consumer<String> log;
+
+    SessionEvents(Consumer<String> log) {
+        this.log = log;
+    }
+
+    @Override
+    public void outage(GatewayException cause) {
+        log.accept("cannot use the gateway; retrying: " + cause.getMessage());
+    }
+
+    @Override
+    public void recovered() {
+        log.accept("reconnected to the gateway");
+    }
+
+    static void requireOpen(SessionState state) {
+        if (state.isTerminal()) {
+            throw SupervisorException.refused(
+                    switch (state) {
+                        case REPLACED -> "another process has registered as this node; give each its own credentials";
+                        case EPOCH_ENDED ->
+                            "the namespace was reset, so this node's cluster has ended. Its data is kept;"
+                                    + " to join the current cluster, start with an empty volume";
+                        default -> "this node was removed or revoked";
+                    });
+        }
+    }
+}

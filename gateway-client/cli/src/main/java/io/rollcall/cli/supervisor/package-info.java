@@ -1,0 +1,9 @@
+/**
+ * The supervisor behind {@code rollcall run}. {@link io.rollcall.cli.supervisor.MemberSupervisor} runs a server that
+ * has a volume, and {@link io.rollcall.cli.supervisor.ServiceSupervisor} runs any other program. Both do their work on
+ * the calling thread, and stop when it is interrupted.
+ */
+@NullMarked
+package io.rollcall.cli.supervisor;
+
+import org.jspecify.annotations.NullMarked;

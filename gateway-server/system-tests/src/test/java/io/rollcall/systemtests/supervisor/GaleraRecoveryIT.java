@@ -1,0 +1,176 @@
+package io.rollcall.systemtests.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.systemtests.harness.ChildProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Stops all members of a real Galera cluster, under the supervisor and under the convention. */
+@Tag("long")
+@Timeout(1800)
+class GaleraRecoveryIT {
+    private ServerCluster cluster;
+
+    @BeforeEach
+    void createMachines(@TempDir Path dir) throws Exception {
+        cluster = ServerCluster.inNetwork(StockServer.GALERA, dir);
+        Path rsync = Files.writeString(Files.createDirectory(dir.resolve("bin")).resolve("rsync"), """
+                #!/bin/sh
+                case "$*" in */test) ! rm '%s/pause-transfer' 2>/dev/null || sleep 600 ;; esac
+                exec /usr/bin/rsync "$@"
+                """.formatted(dir));
+        assertThat(rsync.toFile().setExecutable(true)).isTrue();
+        // MariaDB puts /usr/bin first in the search path of its scripts.
+        Path profile = Files.writeString(dir.resolve("profile"), "PATH=" + rsync.getParent() + ":$PATH\n");
+        cluster.machines.forEach(machine -> machine.environment.put("BASH_ENV", profile.toString()));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void s2_whenAllAreKilled_andTheFirstReturnsEmpty_noWriteIsLost() throws Exception {
+        cluster.form();
+        cluster.killAll();
+        cluster.loseDisk(cluster.machine(1));
+
+        cluster.machine(1).start();
+        cluster.machine(1).awaitLog("waiting for node 2 to return");
+        cluster.machine(2).start();
+        cluster.machine(2).awaitLog("waiting for node 3 to return");
+        cluster.machine(3).start();
+
+        cluster.assertReady("the first returned empty");
+    }
+
+    @Test
+    void theConvention_erasesTheDatabase_whenAllAreKilled_andTheFirstReturnsEmpty() throws Exception {
+        cluster.formByConvention();
+        Set<String> written = Set.copyOf(cluster.acknowledged);
+        cluster.killAll();
+        cluster.loseDisk(cluster.machine(1));
+
+        cluster.acknowledged.clear();
+        cluster.formByConvention();
+
+        for (Machine machine : cluster.machines) {
+            assertThat(machine.call("keys")).doesNotContainAnyElementsOf(written);
+        }
+    }
+
+    @Test
+    void theConvention_staysDown_whenAllAreStopped() throws Exception {
+        cluster.formByConvention();
+        cluster.stopAll();
+
+        cluster.machines.forEach(Machine::startByConvention);
+
+        for (Machine machine : cluster.machines) {
+            machine.awaitLog("to reach primary view");
+            assertThat(machine.log()).doesNotContain("ready for connections");
+        }
+    }
+
+    @Test
+    void s2_aServerWithoutAQuorum_isStoppedForTheRecovery() throws Exception {
+        cluster.form();
+        cluster.machine(1).kill();
+        cluster.machine(2).kill();
+        cluster.machine(3).awaitLog("quorum lost");
+        cluster.machine(1).start();
+        cluster.machine(2).start();
+        cluster.machine(3).awaitLog("stopping the server for a recovery");
+        cluster.assertReady("a lost quorum");
+
+        // This server waits for its old quorum, and neither accepts connections nor reacts to SIGTERM.
+        cluster.stopGateway();
+        cluster.killAll();
+        cluster.machine(3).start();
+        cluster.machine(3).awaitLog("quorum lost");
+        cluster.startGateway();
+        cluster.machine(1).start();
+        cluster.machine(2).start();
+        cluster.assertReady("one restarted without the gateway");
+    }
+
+    @Test
+    void s2_tenKillsUnderWrites_loseNoAcknowledgedWrite() throws Exception {
+        long seed = Long.getLong("rollcall.seed", System.nanoTime());
+        System.out.println("Seed: " + seed);
+        Random random = new Random(seed);
+        cluster.form();
+
+        for (int round = 1; round <= 10; round++) {
+            List<Machine> order = new ArrayList<>(cluster.machines);
+            List<ChildProcess> writers = new ArrayList<>();
+            for (Machine machine : order) {
+                writers.add(machine.begin("keep_writing", round + "-" + machine.id));
+            }
+            writers.forEach(writer -> writer.awaitLine("acknowledged"));
+            Collections.shuffle(order, random);
+            if (round == 5) {
+                beginTransferTo(order.get(0));
+            }
+            for (Machine machine : order) {
+                machine.kill();
+                // After about six seconds, the two survivors continue, so that the first node falls behind.
+                Thread.sleep(round == 5 ? 0 : random.nextInt(machine == order.get(0) ? 12_000 : 1_000));
+            }
+            for (ChildProcess writer : writers) {
+                writer.exitCode();
+                writer.lines().stream()
+                        .filter(line -> line.startsWith("acknowledged "))
+                        .forEach(line -> cluster.acknowledged.add(line.split(" ", 2)[1]));
+            }
+
+            Collections.shuffle(order, random);
+            for (Machine machine : order) {
+                machine.start();
+            }
+            cluster.assertReady("kill " + round);
+        }
+    }
+
+    @Test
+    void s2_aPartialCopy_neverWins_evenAfterItsTransferHasFailed() throws Exception {
+        cluster.form();
+        Machine first = cluster.machine(1);
+        beginTransferTo(first);
+
+        cluster.machine(2).kill();
+        cluster.machine(3).kill();
+        // Galera's script removes this marker when it is terminated.
+        first.kill();
+        Files.delete(first.volume.resolve("data/sst_in_progress"));
+        cluster.startAll();
+
+        cluster.assertReady("a failed transfer");
+        assertThat(first.log()).doesNotContain("in the role recover");
+    }
+
+    /** Returns when the machine has its donor's position, but not the table. The donor waits until it is killed. */
+    private void beginTransferTo(Machine joiner) throws Exception {
+        cluster.loseDisk(joiner);
+        Path pause = Files.createFile(joiner.home.resolveSibling("pause-transfer"));
+        joiner.start();
+        await().until(() -> Files.notExists(pause));
+        assertThat(joiner.volume.resolve("data/sst_in_progress")).exists();
+    }
+}

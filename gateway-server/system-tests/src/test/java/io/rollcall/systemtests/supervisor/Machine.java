@@ -1,0 +1,179 @@
+package io.rollcall.systemtests.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.server.testing.Tool;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.TestNetwork;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** A machine with one volume and one service, which is restarted after a failure, as the shipped units specify. */
+final class Machine {
+    /**
+     * In a PID namespace, no process outlives the service. The user namespace hides that the test runs as root, as which
+     * Galera's state transfer fails.
+     */
+    private static final String ISOLATION =
+            "--map-user=nobody --map-group=nogroup --pid --fork --kill-child --mount-proc";
+
+    final int id;
+    final Path home;
+    final Path volume;
+    final Map<String, String> environment = new HashMap<>();
+    private final StockServer server;
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private TestNetwork.Host host;
+    private Thread manager;
+    private volatile ChildProcess service;
+
+    Machine(int id, StockServer server, Path home) throws IOException {
+        this.id = id;
+        this.server = server;
+        this.home = home;
+        this.volume = Files.createDirectories(home.resolve("volume"));
+        Files.writeString(home.resolve("my.cnf"), """
+                [client-server]
+                socket=%1$s/socket
+                [mysqld]
+                pid_file=%1$s/pid
+                tmpdir=%1$s
+                """.formatted(home));
+        environment.put("ID", Integer.toString(id));
+        environment.put("PATH", server.searchPath());
+        environment.put("VOLUME", volume.toString());
+        environment.put("RECIPE", server.recipe().toString());
+        environment.put("MYSQL_HOME", home.toString());
+        environment.put("JAVA_OPTS", "-XX:-UsePerfData");
+        environment.put(
+                "SERVER_OPTIONS",
+                server == StockServer.MONGODB ? "--nounixsocket --logappend --logpath=" + home + "/log" : "");
+        environment.put("HOST", "127.67." + ProcessHandle.current().pid() % 256 + "." + id);
+    }
+
+    /** Replaces the machine's loopback address, or its earlier host. */
+    void moveTo(TestNetwork.Host newHost) {
+        host = newHost;
+        environment.put("HOST", host.address());
+    }
+
+    TestNetwork.Host host() {
+        return host;
+    }
+
+    String address() {
+        return environment.get("HOST");
+    }
+
+    void start(String... options) throws IOException {
+        String members = server == StockServer.GALERA ? " --members 1,2,3 " : " ";
+        environment.put("OPTIONS", "--address " + address() + ":" + server.port + members + String.join(" ", options));
+        manage(List.of("sh", "-c", "exec " + server.unitCommand()), Set.of(0, 1, 2));
+    }
+
+    void startByConvention() {
+        manage(server.function("convention"), Set.of());
+    }
+
+    private void manage(List<String> program, Set<Integer> finalExitCodes) {
+        List<String> command = new ArrayList<>();
+        if (host != null) {
+            command.addAll(host.exec());
+            command.add(Tool.UNSHARE.path());
+            command.addAll(List.of(ISOLATION.split(" ")));
+            command.addAll(List.of("bash", "-c", "\"$@\"; exit", "init"));
+        }
+        command.addAll(program);
+        log.clear();
+        service = launch(command);
+        manager = new Thread(() -> {
+            try {
+                while (service.isAlive() || !finalExitCodes.contains(service.exitCode())) {
+                    Thread.sleep(2_000);
+                    if (!service.isAlive() && !finalExitCodes.contains(service.exitCode())) {
+                        log.addAll(service.lines());
+                        service = launch(command);
+                    }
+                }
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        manager.start();
+    }
+
+    private ChildProcess launch(List<String> command) {
+        try {
+            return ChildProcess.command(command, environment);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the output since the test last started the service. */
+    String log() {
+        return String.join("\n", log) + "\n" + String.join("\n", service.lines());
+    }
+
+    void awaitLog(String text) {
+        await("node " + id + " to log " + text)
+                .pollInterval(Duration.ofMillis(200))
+                .until(() -> log().contains(text));
+    }
+
+    /** Sends SIGKILL to all of the service's processes. */
+    void kill() throws InterruptedException {
+        if (service != null) {
+            List<ProcessHandle> processes =
+                    stopManaging().stream().flatMap(ProcessHandle::descendants).toList();
+            service.kill();
+            processes.forEach(ProcessHandle::destroyForcibly);
+            service.exitCode();
+        }
+    }
+
+    /** Sends SIGTERM to the service's main process. */
+    void terminate() throws InterruptedException {
+        Stream<ProcessHandle> main = stopManaging().stream();
+        if (host != null) {
+            main = main.flatMap(ProcessHandle::children).flatMap(ProcessHandle::children);
+        }
+        main.forEach(ProcessHandle::destroy);
+    }
+
+    int awaitExit() throws InterruptedException {
+        return service.exitCode();
+    }
+
+    private Optional<ProcessHandle> stopManaging() throws InterruptedException {
+        manager.interrupt();
+        manager.join();
+        return service.isAlive() ? ProcessHandle.of(service.pid()) : Optional.empty();
+    }
+
+    ChildProcess begin(String... function) {
+        return launch(server.function(function));
+    }
+
+    /** Calls a function of {@link StockServer}, which must succeed, and returns its output. */
+    List<String> call(String... function) throws InterruptedException {
+        try (ChildProcess call = begin(function)) {
+            assertThat(call.exitCode())
+                    .as("%s on node %d: %s", function[0], id, call.lines())
+                    .isZero();
+            return call.lines();
+        }
+    }
+}

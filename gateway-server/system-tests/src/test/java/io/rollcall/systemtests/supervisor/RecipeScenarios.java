@@ -1,0 +1,145 @@
+package io.rollcall.systemtests.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The scenarios that every recipe must pass, with the real server and the command of the shipped systemd unit. */
+@Timeout(1800)
+abstract class RecipeScenarios {
+    @TempDir
+    Path dir;
+
+    abstract StockServer server();
+
+    @Test
+    @Tag("long")
+    void s1_aCluster_keepsItsWrites_whileDisksAreLostAndAMachineMoves() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            cluster.form();
+            Machine first = cluster.machine(1);
+
+            cluster.loseDisk(first);
+            first.start();
+            cluster.assertReady("a lost disk");
+
+            cluster.loseDisk(first);
+            first.host().cutOffFromOtherHosts(true);
+            first.start();
+            first.awaitLog("the server is not ready");
+            cluster.write(cluster.machine(2));
+            assertThat(first.log()).contains("in the role join").doesNotContain("the check passed");
+            first.host().cutOffFromOtherHosts(false);
+            cluster.assertReady("a lost disk with unreachable peers");
+
+            cluster.machine(2).kill();
+            cluster.move(cluster.machine(2));
+            cluster.machine(2).start();
+            cluster.assertReady("a new address");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void s1_aCluster_returnsAfterAFullStop_evenWithoutTheGateway() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            cluster.form();
+
+            cluster.killAll();
+            cluster.startAll();
+            cluster.assertReady("all were killed");
+
+            assertThat(cluster.stopAll()).containsOnly(0);
+            cluster.startAll();
+            cluster.assertReady("all were stopped");
+
+            cluster.stopGateway();
+            cluster.machine(3).kill();
+            cluster.machine(3).start();
+            cluster.machine(3).awaitLog("the check passed");
+            cluster.assertOneCluster("a restart without the gateway");
+
+            cluster.killAll();
+            cluster.startAll();
+            cluster.assertOneCluster("all were killed without the gateway");
+
+            cluster.startGateway();
+            cluster.assertReady("the gateway's return");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void s1_b3_aBootstrapNodeThatIsKilledBeforeItIsReady_setsItsDataAside() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            Machine first = cluster.machine(1);
+            Path neverReady = Files.writeString(
+                    dir.resolve("never-ready"), "#!/bin/sh\n'" + server().recipe() + "' \"$@\"\nexit 1\n");
+            assertThat(neverReady.toFile().setExecutable(true)).isTrue();
+            String recipe = first.environment.put("RECIPE", neverReady.toString());
+            first.start();
+            ServerCluster.eventually("an early write", () -> first.call("write", "unconfirmed"));
+            for (Machine other : cluster.machines.subList(1, 3)) {
+                other.start();
+                other.awaitLog("waiting for a ready member");
+            }
+
+            first.kill();
+            first.environment.put("RECIPE", recipe);
+            first.start();
+
+            cluster.assertReady("an abandoned bootstrap");
+            assertThat(first.volume.resolve("data.abandoned-1")).isNotEmptyDirectory();
+            assertThat(first.call("keys")).doesNotContain("unconfirmed");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void s1_aRunningCluster_isAdoptedOneMemberAtATime() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            cluster.formByConvention();
+            List<String> identity = cluster.machine(1).call("identity");
+
+            for (Machine machine : cluster.machines) {
+                machine.terminate();
+                machine.awaitExit();
+                machine.start("--adopt");
+                machine.awaitLog("the check passed");
+                cluster.write(machine);
+            }
+            cluster.assertReady("an adoption");
+            assertThat(cluster.machine(1).call("identity")).isEqualTo(identity);
+
+            cluster.loseDisk(cluster.machine(2));
+            cluster.move(cluster.machine(2));
+            cluster.machine(2).start();
+            cluster.assertReady("the replacement of an adopted machine");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theConvention_splitsTheCluster_ifTheFirstNodeLosesItsDiskAndItsPeers() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            cluster.formByConvention();
+            Machine first = cluster.machine(1);
+
+            cluster.loseDisk(first);
+            first.host().cutOffFromOtherHosts(true);
+            first.startByConvention();
+            cluster.write(first);
+            cluster.write(cluster.machine(2));
+
+            assertThat(first.call("identity")).isNotEqualTo(cluster.machine(2).call("identity"));
+            assertThat(cluster.lostOn(first)).isNotEmpty();
+            assertThat(cluster.lostOn(cluster.machine(2))).isNotEmpty();
+        }
+    }
+}

@@ -1,0 +1,378 @@
+package io.rollcall.systemtests.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.cli.Main;
+import io.rollcall.client.EpochFile;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.JvmSetup;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the supervisor in this JVM, with a shell script as the server, so that a test controls each check and position. */
+class RunCommandIT {
+    private final List<Run> runs = new ArrayList<>();
+    private InProcessGateway gateway;
+    private GatewayClient operator;
+
+    @TempDir
+    private Path dir;
+
+    /** The server writes its variables to {@code home/started}, and the check runs {@code home/check}. */
+    private final class Run {
+        final StringWriter output = new StringWriter();
+        final Path home;
+        final FutureTask<Integer> exitCode;
+        final Thread thread;
+
+        Run(int id, List<String> options) throws IOException {
+            home = home(id);
+            Files.deleteIfExists(home.resolve("started"));
+            String[] arguments = arguments(id, options);
+            exitCode = new FutureTask<>(() -> Main.run(new PrintWriter(output), new PrintWriter(output), arguments));
+            thread = new Thread(exitCode);
+            thread.start();
+            runs.add(this);
+        }
+
+        Run awaitLog(String text) {
+            await().until(() -> exitCode.isDone() || output.toString().contains(text));
+            assertThat(output.toString()).contains(text);
+            return this;
+        }
+
+        Run awaitReady() {
+            awaitLog("the check passed");
+            await().until(EpochFile.in(home.resolve("volume"))::hasBeenReady);
+            return this;
+        }
+
+        void assertExits(int code, String text) throws Exception {
+            awaitLog(text);
+            assertThat(exitCode.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .isEqualTo(code);
+        }
+
+        Optional<ProcessHandle> server() throws IOException {
+            await().until(() -> Files.exists(home.resolve("started")));
+            return ProcessHandle.of(
+                    Long.parseLong(Files.readString(home.resolve("pid")).strip()));
+        }
+
+        void stop() throws InterruptedException {
+            thread.interrupt();
+            thread.join();
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        startGateway(GatewayBuilder.in(dir));
+    }
+
+    private void startGateway(GatewayBuilder builder) throws IOException {
+        gateway = builder.start();
+        operator = GatewayClient.builder()
+                .target(gateway.target())
+                .credentials(NodeCredentials.fromDirectory(gateway.certs().dir().resolve("alpha/operator-admin")))
+                .build();
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        for (Run run : runs) {
+            run.stop();
+        }
+        operator.close();
+        gateway.close();
+    }
+
+    private Path home(int id) throws IOException {
+        return Files.createDirectories(dir.resolve(id + "/volume")).getParent();
+    }
+
+    private void setCheck(int id, String script) throws IOException {
+        Files.move(
+                Files.writeString(dir.resolve("new"), script),
+                home(id).resolve("check"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private String[] arguments(int id, List<String> options) throws IOException {
+        List<String> all = new ArrayList<>(List.of(
+                "run",
+                "--target=" + gateway.target(),
+                "--credentials=" + gateway.certs().namespace("alpha").nodeDirectory(id),
+                "--address=127.0.0.1:700" + id,
+                "--check-interval=1s",
+                "--check=cd " + home(id) + " && [ -e started ] && if [ -e check ]; then . ./check; fi"));
+        all.addAll(options);
+        if (!options.contains("--")) {
+            all.addAll(List.of(
+                    "--",
+                    "sh",
+                    "-c",
+                    "cd " + home(id) + "; touch ${ROLLCALL_DATA:-.}/rows; echo $$ >pid; env >started; exec sleep 600"));
+        }
+        return all.toArray(String[]::new);
+    }
+
+    private Run member(int id, String... options) throws IOException {
+        return new Run(
+                id,
+                Stream.concat(Stream.of("--volume=" + home(id).resolve("volume")), Stream.of(options))
+                        .toList());
+    }
+
+    private Run recovering(int id, int position) throws IOException {
+        return member(id, "--members=1,2", "--position=echo " + position);
+    }
+
+    private void awaitListed(int id, Predicate<Node> condition) {
+        await().until(() -> operator.nodes().find(id).filter(condition).isPresent());
+    }
+
+    @Test
+    void s1_mistakes_areRefusedBeforeTheNodeRegisters() throws Exception {
+        member(1, "--", "no-such-server").assertExits(2, "cannot run no-such-server: not found");
+        member(1, "--members=1,2").assertExits(2, "--position and --members require each other");
+        recovering(3, 0).assertExits(2, "--members does not include this node, whose ID is 3");
+        new Run(1, List.of("--volume=" + dir.resolve("unmounted"))).assertExits(74, "create or mount it first");
+        member(1, "--adopt").assertExits(1, "data is empty");
+
+        Path misplaced = Files.createFile(home(1).resolve("volume/ibdata1"));
+        member(1).assertExits(1, "unexpected file " + misplaced);
+        Files.move(misplaced, home(1).resolve("volume/data/ibdata1"));
+        member(1).assertExits(1, "holds data of unknown origin");
+        assertThat(operator.stats().bootstrapped()).isFalse();
+
+        member(1, "--adopt").awaitLog("in the role restart");
+        assertThat(operator.stats().bootstrapped()).isTrue();
+    }
+
+    @Test
+    void s2_theMostAdvancedMemberRecovers_andOperatorsSeeWhatIsMissing() throws Exception {
+        Run one = recovering(1, 0).awaitReady();
+        recovering(2, 0).awaitReady().stop();
+        assertThat(home(2).resolve("started"))
+                .content()
+                .contains(
+                        "ROLLCALL_ROLE=join",
+                        "ROLLCALL_PEERS=127.0.0.1:7001\n",
+                        "ROLLCALL_NODES=1=127.0.0.1:7001,2=127.0.0.1:7002\n");
+        one.stop();
+
+        one = recovering(1, 7);
+        ConsoleHttp console = new ConsoleHttp(gateway);
+        console.signIn("admin", gateway.consolePassword());
+        await().untilAsserted(() -> assertThat(console.page("/namespaces/alpha"))
+                .contains("waiting for node 2 to return")
+                .doesNotContain("reset-bootstrap"));
+        StringWriter nodes = new StringWriter();
+        Main.run(
+                new PrintWriter(nodes),
+                new PrintWriter(nodes),
+                "nodes",
+                "--target=" + gateway.target(),
+                "--credentials=" + gateway.certs().dir().resolve("alpha/operator-admin"));
+        assertThat(nodes.toString()).contains("waiting for node 2 to return").doesNotContain("reset-bootstrap");
+
+        recovering(2, 8).awaitLog("in the role recover");
+        one.awaitLog("in the role join");
+        assertThat(console.page("/namespaces/alpha"))
+                .contains("role</span> recover")
+                .doesNotContain("rollcall.cluster");
+    }
+
+    @Test
+    @Tag("long")
+    void s2_onlyAnExplicitLossOfTheQuorum_stopsAServer() throws Exception {
+        Run one = member(1, "--members=1,2", "--position=echo 1", "--check-timeout=2s")
+                .awaitReady();
+        Run two = recovering(2, 2).awaitReady();
+        ProcessHandle server = one.server().orElseThrow();
+        member(3, "--members=1,2,3", "--position=echo 0")
+                .awaitLog("to include node 3 in its --members")
+                .stop();
+
+        setCheck(1, "sleep 600 & echo $! >hanging; wait");
+        one.awaitLog("it did not finish within 2s, and was killed");
+        long hanging =
+                Long.parseLong(Files.readString(home(1).resolve("hanging")).strip());
+        setCheck(1, "echo >>count; echo access denied; false");
+        setCheck(2, "echo quorum lost; false");
+        two.awaitLog("waiting for node 1 to become ready or to report its position");
+        await().until(() -> Files.exists(home(1).resolve("count")) && Files.size(home(1).resolve("count")) > 6);
+        assertThat(server.isAlive()).isTrue();
+        assertThat(ProcessHandle.of(hanging).flatMap(process -> process.info().command()))
+                .isEmpty();
+
+        setCheck(2, "true");
+        setCheck(1, "echo quorum lost; false");
+        two.awaitLog("in the role recover");
+        assertThat(server.isAlive()).isFalse();
+    }
+
+    @Test
+    @Tag("long")
+    void s2_aNodeThatHasOfferedItsPosition_doesNotStartWithoutTheGateway() throws Exception {
+        Run one = recovering(1, 0).awaitReady();
+        recovering(2, 0).awaitReady().stop();
+        one.stop();
+        member(1, "--members=1,2", "--position=echo damaged").assertExits(7, "must print a number");
+        recovering(1, 5).awaitLog("waiting for node 2").stop();
+        gateway.close();
+
+        one = recovering(1, 5);
+        recovering(2, 5).awaitLog("in the role restart").awaitReady();
+
+        one.awaitLog("waiting for the gateway");
+        assertThat(home(1).resolve("started")).doesNotExist();
+        assertThat(home(2).resolve("started")).content().contains("ROLLCALL_PEERS=127.0.0.1:7001\n");
+    }
+
+    @Test
+    @Tag("long")
+    void aService_isListedWhileItsCheckPasses_andTakesNoGrant() throws Exception {
+        Run service = new Run(1, List.of("--capability=web"));
+        awaitListed(1, node -> !node.leaderEligible() && node.capabilities().contains("web"));
+        setCheck(1, "false");
+        await().until(() -> operator.nodes().nodes().isEmpty());
+        setCheck(1, "head -c 1000000 /dev/zero");
+        awaitListed(1, node -> true);
+        assertThat(operator.stats().bootstrapped()).isFalse();
+
+        service.server().orElseThrow().destroy();
+        service.assertExits(7, "the server exited with status 143");
+        assertThat(operator.nodes().nodes()).isEmpty();
+        new Run(1, List.of("--", "true")).assertExits(7, "the server exited with status 0");
+    }
+
+    @Test
+    @Tag("long")
+    void s1_aRemovalOrAReset_stopsTheServer_andKeepsItsData() throws Exception {
+        setCheck(1, "echo leader 4");
+        Run one = member(1).awaitReady();
+        Run two = member(2).awaitReady();
+        await().until(() -> operator.leader().term() == 4);
+
+        operator.remove(2);
+        two.assertExits(1, "removed or revoked");
+        operator.resetBootstrap("a test", true);
+        one.assertExits(1, "the namespace was reset");
+        assertThat(List.of(one.server(), two.server())).allMatch(Optional::isEmpty);
+
+        member(1).assertExits(1, "the namespace was reset");
+        assertThat(home(1).resolve("started")).doesNotExist();
+        assertThat(home(1).resolve("volume/data/rows")).exists();
+    }
+
+    @Test
+    @Tag("long")
+    void s1_anUnconfirmedBootstrap_isKilledWhenTheGatewayIsLost_andRepeatedAFewTimesAtMost() throws Exception {
+        setCheck(1, "false");
+        Run one = member(1);
+        one.server();
+        gateway.close();
+        one.assertExits(7, "lost the gateway before the bootstrap was confirmed");
+
+        stop();
+        start();
+        for (int attempt = 1; attempt <= 5; attempt++) {
+            Run again = member(1).awaitLog("data.abandoned-" + attempt);
+            again.server();
+            again.stop();
+        }
+        member(1).assertExits(1, "the first start has failed repeatedly");
+    }
+
+    @Test
+    @Tag("long")
+    void s1_aBootstrapNode_keepsItsData_ifOnlyTheReplyToItsReportWasLost() throws Exception {
+        member(1).awaitReady().stop();
+        Files.writeString(home(1).resolve("volume/rollcall-epoch"), "epoch=1 state=bootstrapping");
+
+        member(1).awaitLog("in the role restart").awaitReady();
+    }
+
+    @Test
+    @Tag("long")
+    void s1_aMember_doesNotJoinTheClusterOfAReinstalledGateway() throws Exception {
+        member(1).awaitReady();
+        stop();
+        startGateway(GatewayBuilder.in(dir.resolve("reinstalled")).certs(gateway.certs()));
+        member(2).awaitLog("in the role bootstrap").awaitReady();
+
+        member(1).awaitLog("waiting for node 2 to stop, because it belongs to another cluster");
+    }
+
+    @Test
+    @Tag("long")
+    void aVolume_isRefusedUnderWhenEmpty() throws Exception {
+        stop();
+        startGateway(GatewayBuilder.in(dir).options("--bootstrap-policy=when-empty"));
+
+        member(1).assertExits(1, "--volume needs a namespace with the bootstrap policy once");
+    }
+
+    @Test
+    @Tag("long")
+    void aSecondSupervisor_andTheServerOfAKilledOne_areRefused() throws Exception {
+        String[] arguments = arguments(1, List.of("--volume=" + home(1).resolve("volume")));
+        try (ChildProcess first =
+                ChildProcess.rollcall(List.of(), List.of(), Map.of("ROLLCALL_JOIN_TOKEN", " "), arguments)) {
+            await().until(EpochFile.in(home(1).resolve("volume"))::hasBeenReady);
+            assertThat(home(1).resolve("started")).content().doesNotContain("ROLLCALL_JOIN_TOKEN");
+            member(1).assertExits(1, "another 'rollcall run' is using the volume");
+            assertThat(first.isAlive()).isTrue();
+        }
+        ProcessHandle orphan = ProcessHandle.of(
+                        Long.parseLong(Files.readString(home(1).resolve("pid")).strip()))
+                .orElseThrow();
+        try {
+            member(1).assertExits(7, "the server of an earlier run is still running");
+        } finally {
+            orphan.destroy();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aServerThatIgnoresSigterm_isKilledAfterTheStopTimeout() throws Exception {
+        Run run = member(
+                1,
+                "--stop-timeout=1s",
+                "--",
+                "sh",
+                "-c",
+                "cd " + home(1) + "; trap '' TERM; echo $$ >pid; touch started; exec sleep 600");
+        run.awaitReady().stop();
+
+        run.assertExits(0, "the server did not stop within 1s");
+        assertThat(run.server()).isEmpty();
+    }
+}

@@ -1,0 +1,26 @@
+# See StockServer.java for the functions and variables.
+ctl() { etcdctl --endpoints="$HOST:2379" "$@"; }
+
+write() { ctl put "$1" written; }
+keys() { ctl get --prefix --keys-only ''; }
+
+# The convention repeats the cluster ID, so the voters are part of the identity. They must also be the current machines.
+identity() {
+  ctl endpoint status --write-out=fields | grep ClusterID
+  ctl member list | cut -d , -f 1,4,6 | sort
+  [[ $(ctl member list) == *"http://$HOST:2380"* ]]
+}
+
+convention() {
+  local cluster=old-$ID=http://$HOST:2380 state=existing peers=${OTHERS//,/:2379,}:2379
+  if [[ ! -d $VOLUME/data/member ]]; then
+    if [[ $ID == 1 ]] && ! etcdctl --endpoints="$peers" member list; then
+      state=new
+    else
+      cluster=$(etcdctl --endpoints="$peers" member add "old-$ID" --peer-urls="http://$HOST:2380" |
+        sed -n 's/^ETCD_INITIAL_CLUSTER="\(.*\)"/\1/p')
+    fi
+  fi
+  exec etcd --name="old-$ID" --data-dir="$VOLUME/data" --initial-cluster="$cluster" --initial-cluster-state=$state \
+    --{listen,advertise}-client-urls="http://$HOST:2379" --{listen,initial-advertise}-peer-urls="http://$HOST:2380"
+}

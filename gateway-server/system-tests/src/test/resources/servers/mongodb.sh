@@ -1,0 +1,24 @@
+# See StockServer.java for the functions and variables.
+at() { HOME=$VOLUME mongosh --quiet "mongodb://$1&serverSelectionTimeoutMS=3000" --eval "disableTelemetry(); $2"; }
+
+write() { at "$HOST/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "db.written.insertOne({_id: '$1'})"; }
+keys() { at "$HOST/test?directConnection=true&readPreference=nearest" 'db.written.find().forEach(it => print(it._id))'; }
+
+# Fails until all members vote, because only then does the set survive the loss of any one of them.
+identity() {
+  at "$HOST/local?directConnection=true&readPreference=nearest" '
+    const set = db.system.replset.findOne();
+    if (set.members.length > 3 || set.members.some(it => it.newlyAdded)) quit(1);
+    print(set.settings.replicaSetId + " " + set.members.map(it => it.host))'
+}
+
+convention() {
+  if mkdir "$VOLUME/data"; then
+    if [[ $ID == 1 ]] && ! at "$OTHERS/?replicaSet=rs0" 'db.hello()'; then
+      until at "$HOST/?directConnection=true" "rs.initiate({_id: 'rs0', members: [{_id: 0, host: '$HOST'}]})"; do sleep 1; done &
+    else
+      until at "$OTHERS/?replicaSet=rs0" "rs.add('$HOST')"; do sleep 1; done &
+    fi
+  fi
+  exec mongod --dbpath "$VOLUME/data" --replSet rs0 --bind_ip "$HOST" $SERVER_OPTIONS
+}

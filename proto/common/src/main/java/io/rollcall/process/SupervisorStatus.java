@@ -1,0 +1,51 @@
+package io.rollcall.process;
+
+import io.rollcall.text.Printable;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What {@code rollcall run} publishes in a member's metadata, for the other members and for operators. A value that
+ * does not apply is empty. A node can publish any text, so readers must not trust the values.
+ *
+ * @param cluster identifies the cluster that the node's data belongs to
+ * @param members the ids that a recovery waits for, such as {@code 1,2,3}
+ * @param role the role in which the running server was started
+ * @param offer the stopped server's part in a recovery
+ * @param waitingFor completes the sentence "The server is stopped, and the node is waiting for"
+ */
+public record SupervisorStatus(String cluster, String members, String role, String offer, String waitingFor) {
+    /** The start of all metadata keys of the status. */
+    public static final String PREFIX = "rollcall.";
+
+    public static final String ROLE_KEY = PREFIX + "role";
+
+    private static final int MAX_WAIT_CHARS = 200;
+
+    public static SupervisorStatus of(Map<String, String> metadata) {
+        return new SupervisorStatus(
+                metadata.getOrDefault(PREFIX + "cluster", ""),
+                metadata.getOrDefault(PREFIX + "members", ""),
+                metadata.getOrDefault(ROLE_KEY, ""),
+                metadata.getOrDefault(PREFIX + "offer", ""),
+                metadata.getOrDefault(PREFIX + "waiting-for", ""));
+    }
+
+    /** Returns a bounded phrase that starts with "waiting for", or empty if the node states no reason. */
+    public Optional<String> describeWait() {
+        return waitingFor.isEmpty()
+                ? Optional.empty()
+                : Optional.of("waiting for " + Printable.line(waitingFor, MAX_WAIT_CHARS));
+    }
+
+    /** Returns a copy of the metadata that also holds this status. */
+    public Map<String, String> addTo(Map<String, String> metadata) {
+        Map<String, String> all = new HashMap<>();
+        Map.of("cluster", cluster, "members", members, "role", role, "offer", offer, "waiting-for", waitingFor)
+                .forEach((key, value) -> all.put(PREFIX + key, value));
+        all.values().removeIf(String::isEmpty);
+        all.putAll(metadata);
+        return all;
+    }
+}
