@@ -152,7 +152,6 @@ public final class MemberSupervisor {
             return Optional.empty();
         }
         if (recovery == null) {
-            volume.write(Entry.OFFERED, "true");
             recovery = new Recovery(node.id(), members, readPosition(membership), new SecureRandom());
         }
         Optional<String> missing = recovery.advance(peers.statuses());
@@ -166,11 +165,12 @@ public final class MemberSupervisor {
         return new StartRule(
                 volume.hasData(),
                 isCreator || volume.epochFile().hasBeenReady(),
-                !volume.read(Entry.OFFERED).isEmpty(),
+                !volume.read(Entry.BLOCKED).isEmpty(),
                 usesRecovery);
     }
 
     private Optional<Role> keepWaiting(Membership membership, String missing) throws IOException {
+        volume.write(Entry.BLOCKED, "true");
         node.log().accept("waiting for " + missing);
         membership.publish(status("", missing));
         return Optional.empty();
@@ -208,12 +208,13 @@ public final class MemberSupervisor {
                 membership.requireOpen();
                 check.run(variables(membership, checkRole));
                 if (check.isReady()) {
-                    volume.write(Entry.OFFERED, "");
+                    volume.write(Entry.BLOCKED, "");
                     volume.write(Entry.ADOPTING, "");
                     checkRole = Role.RESTART; // No hook may create a cluster again.
                 }
                 membership.report(check);
             }
+            volume.write(Entry.ADOPTING, ""); // All members are supervised now, so none can be running unlisted.
             node.log().accept("no member has a quorum; stopping the server for a recovery");
         } finally {
             membership.reportStopping();

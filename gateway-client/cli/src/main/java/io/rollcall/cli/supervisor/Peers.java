@@ -48,8 +48,11 @@ record Peers(int self, ClusterView view) {
 
     /** Returns what must happen before a node of the given cluster may start, or empty if nothing must. */
     Optional<String> findConflict(String cluster) {
+        List<Integer> readyIds = ready().stream().map(Node::id).toList();
         for (Map.Entry<Integer, SupervisorStatus> other : statuses().entrySet()) {
-            if (other.getValue().role().isEmpty() && other.getValue().offer().isEmpty()) {
+            // A member that has started without the gateway becomes ready before it publishes its role.
+            boolean isRunning = !other.getValue().role().isEmpty() || readyIds.contains(other.getKey());
+            if (!isRunning && other.getValue().offer().isEmpty()) {
                 continue; // That node cannot start either, so its mistake must not block the members.
             }
             String otherCluster = other.getValue().cluster();

@@ -6,11 +6,11 @@ import java.util.Optional;
  * Chooses the role of a node that does not hold the bootstrap grant. Performs no I/O.
  *
  * @param isMember whether the node has been ready, or has created a cluster that is confirmed
- * @param hasOffered whether the node has offered its position since it was last ready. Another node may then be about to
- *     recover, so the server must not restore its old quorum.
+ * @param wasBlocked whether the node has offered its position or seen a conflict since it was last ready. Its old peers
+ *     may then be about to recover, or belong to another cluster, so the server must not return to them by itself.
  * @param needsRunningCluster whether the server can start only through a {@link Recovery} while no member is ready
  */
-record StartRule(boolean hasData, boolean isMember, boolean hasOffered, boolean needsRunningCluster) {
+record StartRule(boolean hasData, boolean isMember, boolean wasBlocked, boolean needsRunningCluster) {
 
     /** Returns empty if the node must wait for the gateway. */
     Optional<Role> withoutGateway() {
@@ -27,6 +27,6 @@ record StartRule(boolean hasData, boolean isMember, boolean hasOffered, boolean 
     }
 
     private boolean mayRestart() {
-        return hasData && isMember && !hasOffered;
+        return hasData && isMember && !wasBlocked;
     }
 }

@@ -46,11 +46,11 @@ public final class Volume implements AutoCloseable {
         CLUSTER,
         /** The other members' last known addresses. */
         PEERS,
-        /** Set before the node offers its position for a {@link Recovery}, until it is ready again. */
-        OFFERED,
+        /** Set before the node waits for a {@link Recovery} or for a conflict to end, until it is ready again. */
+        BLOCKED,
         /** The process ID and the start time of the server. */
         SERVER,
-        /** Set from an adoption until the node is ready. */
+        /** Set from an adoption until the node is ready, or stops its server for a recovery. */
         ADOPTING
     }
 

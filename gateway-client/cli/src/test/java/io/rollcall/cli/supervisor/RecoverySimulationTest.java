@@ -68,6 +68,15 @@ class RecoverySimulationTest {
         assertThat(one.advance(Map.of(2, valid))).isEmpty();
     }
 
+    /** The simulation needs more seeds than the default run has to find a violation of this rule. */
+    @Test
+    void s2_aMemberThatWasBlocked_neverRestoresItsOldQuorum() {
+        StartRule rule = new StartRule(true, true, true, true);
+
+        assertThat(rule.withoutGateway()).isEmpty();
+        assertThat(rule.withGateway(true)).hasValue(Role.JOIN);
+    }
+
     private static SupervisorStatus offering(MemberList members, String offer) {
         return new SupervisorStatus("", members.text(), "", offer, "");
     }

@@ -3,6 +3,8 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,15 +28,27 @@ class EtcdRecipeIT extends RecipeScenarios {
 
     @Test
     @Tag("long")
-    void aLearnerWhoseNodeIsGone_doesNotBlockOtherNodes() throws Exception {
+    void aLearnerWhoseNodeIsGone_doesNotBlockOtherNodes_andJoinsAgainWhenItReturns() throws Exception {
         try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
             cluster.machine(1).start();
             cluster.machine(1).awaitLog("the check passed");
-            cluster.machine(1).call("ctl", "member", "add", "node-9", "--learner", "--peer-urls=http://127.0.0.9:2380");
+            Machine learner = cluster.machine(2);
+            Path neverPromoted = Files.writeString(
+                    dir.resolve("never-promoted"),
+                    "#!/bin/sh\n[ $1 = server ] && exec '" + server().recipe() + "' server\n");
+            assertThat(neverPromoted.toFile().setExecutable(true)).isTrue();
+            String recipe = learner.environment.put("RECIPE", neverPromoted.toString());
+            learner.start();
+            learner.awaitLog("ready to serve client requests");
+            learner.terminate();
+            learner.awaitExit();
 
-            cluster.machine(2).start();
             cluster.machine(3).start();
+            cluster.machine(3).awaitLog("the check passed");
+            learner.environment.put("RECIPE", recipe);
+            learner.start();
 
+            learner.awaitLog("the check passed");
             cluster.assertReady("a lost learner");
         }
     }

@@ -8,6 +8,8 @@ import io.rollcall.client.EpochFile;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -69,6 +71,12 @@ class RunCommandIT {
             awaitLog("the check passed");
             await().until(EpochFile.in(home.resolve("volume"))::hasBeenReady);
             return this;
+        }
+
+        void assertWaitsFor(String missing) {
+            String message = "waiting for " + missing;
+            await().until(output::toString, log -> log.contains(message) || log.contains("starting node"));
+            assertThat(output.toString()).doesNotContain("starting node");
         }
 
         void assertExits(int code, String text) throws Exception {
@@ -225,8 +233,9 @@ class RunCommandIT {
                 Long.parseLong(Files.readString(home(1).resolve("hanging")).strip());
         setCheck(1, "echo >>count; echo access denied; false");
         setCheck(2, "echo quorum lost; false");
-        two.awaitLog("waiting for node 1 to become ready or to report its position");
-        await().until(() -> Files.exists(home(1).resolve("count")) && Files.size(home(1).resolve("count")) > 6);
+        await().failFast("the server was stopped", () -> !server.isAlive())
+                .until(() -> two.output.toString().contains("waiting for node 1 to become ready")
+                        && home(1).resolve("count").toFile().length() > 6);
         assertThat(server.isAlive()).isTrue();
         assertThat(ProcessHandle.of(hanging).flatMap(process -> process.info().command()))
                 .isEmpty();
@@ -327,7 +336,43 @@ class RunCommandIT {
         startGateway(GatewayBuilder.in(dir.resolve("reinstalled")).certs(gateway.certs()));
         member(2).awaitLog("in the role bootstrap").awaitReady();
 
-        member(1).awaitLog("waiting for node 2 to stop, because it belongs to another cluster");
+        Run one = member(1).awaitLog("waiting for node 2 to stop, because it belongs to another cluster");
+        one.stop();
+        gateway.close();
+
+        member(1).assertWaitsFor("the gateway");
+    }
+
+    @Test
+    @Tag("long")
+    void s1_aMember_doesNotJoinAnotherCluster_whoseReadyMemberHasNotPublishedItsRole() throws Exception {
+        member(1).awaitReady().stop();
+        EpochFile epochFile = EpochFile.in(home(2));
+        epochFile.adopt(1);
+        NodeDescription description =
+                NodeDescription.of("127.0.0.1", 7002).metadata(Map.of("rollcall.cluster", "another"));
+        try (GatewayClient two = GatewayClient.builder()
+                .target(gateway.target())
+                .credentials(NodeCredentials.fromDirectory(
+                        gateway.certs().namespace("alpha").nodeDirectory(2)))
+                .build()) {
+            two.join(description, epochFile, new SessionListener() {}).start(start -> {});
+            awaitListed(2, node -> !node.joining());
+
+            member(1).assertWaitsFor("node 2 to stop, because it belongs to another cluster");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void s2_anAdoptedMember_thatFindsNoQuorum_takesPartInTheRecovery() throws Exception {
+        for (int id = 1; id <= 2; id++) {
+            Files.createDirectories(home(id).resolve("volume/data/tables"));
+            setCheck(id, "echo quorum lost; [ $ROLLCALL_ROLE = recover ]");
+        }
+
+        member(1, "--adopt", "--members=1,2", "--position=echo 1");
+        member(2, "--adopt", "--members=1,2", "--position=echo 2").awaitLog("in the role recover");
     }
 
     @Test
