@@ -26,7 +26,7 @@
 <td data-label="Details" class="details"></td><td data-label="Joined"></td>
 @else
 !{var excerpt = NodeExcerpt.of(node);}
-<td data-label="Details" class="details">@if(node.bootstrapNode())<span class="tag" title="Bootstrap node">bootstrap</span> @endif@if(!node.readiness().leaderEligible())<span class="tag">not leader-eligible</span> @endif@for(var capability : excerpt.capabilities())<span class="tag">${capability}</span> @endfor@template.namespace.more(omitted = node.details().capabilities().size() - excerpt.capabilities().size())@for(var entry : excerpt.metadata())<span class="pair"><span class="muted">${entry.getKey()}</span> ${entry.getValue()}</span> @endfor@template.namespace.more(omitted = node.details().metadata().size() - excerpt.metadata().size())</td>
+<td data-label="Details" class="details">@if(node.bootstrapNode())<span class="tag" title="Bootstrap node">bootstrap</span> @endif@if(!node.readiness().leaderEligible())<span class="tag">not leader-eligible</span> @endif@for(var capability : excerpt.capabilities())<span class="tag">${capability}</span> @endfor@template.namespace.more(omitted = node.details().capabilities().size() - excerpt.capabilities().size())@for(var entry : excerpt.metadata())<span class="pair"><span class="muted">${entry.getKey()}</span> ${entry.getValue()}</span> @endfor@template.namespace.more(omitted = excerpt.omittedMetadata())</td>
 <td data-label="Joined" class="num nowrap">@template.part.ago(time = node.entry().joinedAt(), now = model.now())</td>
 @endif
 </tr>

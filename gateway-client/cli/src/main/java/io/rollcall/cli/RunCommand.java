@@ -173,7 +173,7 @@ final class RunCommand extends GatewayCommand {
                 return;
             } catch (EnrollmentException e) {
                 if (isEnrolled) {
-                    log("continuing with the existing credentials: " + e.getMessage());
+                    log("cannot verify the enrollment: " + e.getMessage());
                     return;
                 } else if (!e.isTransient()) {
                     throw e;

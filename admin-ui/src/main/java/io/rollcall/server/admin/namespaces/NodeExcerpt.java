@@ -12,8 +12,9 @@ import java.util.function.ToIntFunction;
  * would let a tenant make a page tens of megabytes long. The node's own page shows everything.
  *
  * @param metadata the entries that fit, sorted by key so that the order does not change between refreshes
+ * @param omittedMetadata the number of entries that do not fit
  */
-public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, String>> metadata) {
+public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, String>> metadata, int omittedMetadata) {
     private static final int MAX_ITEMS = 8;
     private static final int MAX_CHARACTERS = 256;
     private static final int MAX_TEXT_LENGTH = 80;
@@ -26,15 +27,16 @@ public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, Stri
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> Map.entry(shorten(entry.getKey()), shorten(entry.getValue())))
                 .toList();
+        var shown = fitting(
+                sorted, entry -> entry.getKey().length() + entry.getValue().length());
         return new NodeExcerpt(
                 fitting(
                         node.details().capabilities().stream()
                                 .map(NodeExcerpt::shorten)
                                 .toList(),
                         String::length),
-                fitting(
-                        sorted,
-                        entry -> entry.getKey().length() + entry.getValue().length()));
+                shown,
+                sorted.size() - shown.size());
     }
 
     private static String shorten(String text) {

@@ -65,7 +65,8 @@ final class HealthCheck {
     private void recordFailure(String reason, boolean hasLostQuorum) {
         failures++;
         lostQuorumReports = hasLostQuorum ? lostQuorumReports + 1 : 0;
-        if (failures % FAILURES_PER_LOG_LINE == MAX_FAILURES) {
+        // The first few failures of a starting server are normal.
+        if (failures % FAILURES_PER_LOG_LINE == (hasPassed ? MAX_FAILURES : 0)) {
             log.accept("the server is not ready, because the check failed: " + reason);
         }
     }
