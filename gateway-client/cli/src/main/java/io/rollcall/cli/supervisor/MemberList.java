@@ -4,9 +4,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The ids of all nodes that may hold the latest data. Empty if the server needs no {@link Recovery}. */
-record MemberList(List<Integer> ids) {
-    MemberList {
-        ids = ids.stream().distinct().sorted().toList();
+final class MemberList {
+    private final List<Integer> ids;
+    private final String text;
+
+    MemberList(List<Integer> members) {
+        ids = members.stream().distinct().sorted().toList();
+        text = ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     List<Integer> without(int id) {
@@ -14,7 +18,7 @@ record MemberList(List<Integer> ids) {
     }
 
     String text() {
-        return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
+        return text;
     }
 
     /** Returns whether a node that has published this list could recover without the given node. */

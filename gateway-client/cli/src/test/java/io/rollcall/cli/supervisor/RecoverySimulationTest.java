@@ -273,10 +273,10 @@ class RecoverySimulationTest {
             }
         }
 
-        private void form(Set<Member> founders) {
+        private void form(Set<Member> first) {
             require(quorum.isEmpty(), "two clusters are running");
-            setQuorum(new HashSet<>(founders));
-            founders.forEach(member -> member.role = Role.RESTART);
+            setQuorum(new HashSet<>(first));
+            first.forEach(member -> member.role = Role.RESTART);
         }
 
         private void require(boolean condition, String violation) {
