@@ -1,9 +1,12 @@
 package io.rollcall.bench;
 
+import com.google.common.collect.Lists;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,9 +14,9 @@ import java.util.stream.Stream;
  * A compiled version of the gateway that can be benchmarked.
  *
  * @param name the build's label in the result tables
- * @param command the command that starts the gateway with its default JVM options, without the gateway's own options
+ * @param home the directory of the installation
  */
-record Build(String name, List<String> command) {
+record Build(String name, Path home) {
     /** The label that the result tables use for the gateway built from this checkout. */
     static final String GATEWAY = "gateway";
 
@@ -27,17 +30,31 @@ record Build(String name, List<String> command) {
      * @throws IOException if the checkout has not been built
      */
     static Build at(String name, Path checkout) throws IOException {
-        return installedIn(name, find(checkout.toAbsolutePath(), "bench-release"));
+        return new Build(name, find(checkout.toAbsolutePath(), "bench-release"));
     }
 
     /** Returns this checkout's release as it runs if nobody has created a class-data archive for it. */
     static Build withoutClassArchive() throws IOException {
         Path module = Path.of("gateway-server/distribution").toAbsolutePath();
-        return installedIn("gateway without class archive", find(module, "rollcall-\\d.*(?<!\\.gz)"));
+        return new Build("gateway without class archive", find(module, "rollcall-\\d.*(?<!\\.gz)"));
     }
 
-    private static Build installedIn(String name, Path home) {
-        return new Build(name, List.of(home.resolve("bin/rollcall-gateway").toString(), "serve"));
+    /** Returns the command line of one of the two programs. */
+    List<String> command(String program, String... arguments) {
+        return Lists.asList(home.resolve("bin").resolve(program).toString(), arguments);
+    }
+
+    /** Runs a program, which must succeed, and returns its wall time. */
+    Duration run(String program, String... arguments) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        ProcessBuilder builder = new ProcessBuilder(command(program, arguments)).redirectErrorStream(true);
+        builder.environment().remove("JAVA_OPTS");
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(program + " failed: " + output);
+        }
+        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     private static Path find(Path module, String namePattern) throws IOException {

@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Compares several servers over several rounds. Each round measures the servers one after another, in the reverse order
@@ -30,7 +31,7 @@ final class Comparison {
     static final String TITLE_SUFFIX =
             " (medians of " + ROUNDS + " rounds; each ratio is followed by its range over those rounds)";
 
-    private final Map<String, List<Double>> samples = new HashMap<>();
+    private final Map<String, List<Double>> samples = new LinkedHashMap<>();
 
     /** Measures one value on one server. */
     interface Measurement {
@@ -57,9 +58,13 @@ final class Comparison {
      * always goes first.
      */
     static Comparison of(Map<String, Measurement> servers) throws Exception {
+        return of(servers, ROUNDS);
+    }
+
+    static Comparison of(Map<String, Measurement> servers, int rounds) throws Exception {
         Comparison comparison = new Comparison();
         List<Map.Entry<String, Measurement>> order = new ArrayList<>(servers.entrySet());
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < rounds; round++) {
             for (Map.Entry<String, Measurement> server : order) {
                 comparison.add(server.getKey(), server.getValue().measure());
             }
@@ -74,6 +79,10 @@ final class Comparison {
      */
     void add(String server, double sample) {
         samples.computeIfAbsent(server, name -> new ArrayList<>()).add(sample);
+    }
+
+    Set<String> servers() {
+        return samples.keySet();
     }
 
     double median(String server) {
@@ -99,7 +108,7 @@ final class Comparison {
      */
     String ratio(String server, String other) {
         List<Double> ratios = new ArrayList<>();
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < samplesOf(server).size(); round++) {
             ratios.add(samplesOf(server).get(round) / samplesOf(other).get(round));
         }
         return String.format(

@@ -53,10 +53,7 @@ final class DeliveryRecorder {
      * @throws IOException if a watch failed, no deliveries were recorded, or a watcher has received no change since the last reset
      */
     List<Long> delays() throws IOException {
-        Throwable failed = failure.get();
-        if (failed != null) {
-            throw new IOException("a watch failed: " + failed, failed);
-        }
+        requireOpen();
         long starved = watchers.stream().filter(watcher -> !watcher.hasReceived).count();
         List<Long> sorted = delays.stream().sorted().toList();
         if (starved > 0 || sorted.isEmpty()) {
@@ -64,6 +61,13 @@ final class DeliveryRecorder {
                     + " deliveries in total)");
         }
         return sorted;
+    }
+
+    void requireOpen() throws IOException {
+        Throwable failed = failure.get();
+        if (failed != null) {
+            throw new IOException("a watch failed: " + failed, failed);
+        }
     }
 
     private final class Watcher<M> implements StreamObserver<M> {

@@ -1,13 +1,27 @@
 package io.rollcall.bench;
 
+import com.google.common.util.concurrent.ListenableFuture;
 import io.rollcall.bench.HeartbeatStream.ReplyCheck;
 import io.rollcall.v1.HeartbeatResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes that are registered with a gateway or with etcd, and that send their heartbeats on streams. */
 final class Fleet implements Closeable {
+    private static final long INTERVAL_MILLIS = 5_000;
+    private static final Duration MAX_RECOVERY_TIME = Duration.ofMinutes(5);
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final Map<Integer, Long> acknowledgedAt = new ConcurrentHashMap<>();
+    private volatile @Nullable IOException lostSession;
     private final Nodes nodes;
     private final String method;
     private final Load.Requests heartbeats;
@@ -34,7 +48,10 @@ final class Fleet implements Closeable {
 
     static Fleet registerWithEtcd(Path certs, String namespace, int count, int port)
             throws IOException, InterruptedException {
-        Nodes nodes = new Nodes(count, id -> Channels.openWithoutToken(certs, namespace, id, port));
+        return ofEtcd(new Nodes(count, id -> Channels.openWithoutToken(certs, namespace, id, port)));
+    }
+
+    static Fleet ofEtcd(Nodes nodes) throws IOException, InterruptedException {
         return new Fleet(nodes, Etcd.KEEP_ALIVE, Etcd.registerAll(nodes), EtcdCalls::isRenewed);
     }
 
@@ -56,8 +73,40 @@ final class Fleet implements Closeable {
         nodes.channels().get(node).enterIdle();
     }
 
+    /** Sends the node's heartbeats every five seconds, once its registration is complete. Returns that registration. */
+    ListenableFuture<?> keepAliveAfter(ListenableFuture<?> registration, int node) {
+        // The delay spreads the heartbeats evenly. A server handles a burst at a lower cost per heartbeat.
+        Runnable first = () -> sendHeartbeat(node, openStream(node));
+        registration.addListener(
+                () -> timer.schedule(first, node * INTERVAL_MILLIS / size(), TimeUnit.MILLISECONDS), timer);
+        return registration;
+    }
+
+    private void sendHeartbeat(int node, HeartbeatStream current) {
+        HeartbeatStream stream = current.whenClosed().isDone() ? openStream(node) : current;
+        stream.send().whenComplete((acknowledged, failure) -> {
+            if (failure == null) {
+                acknowledgedAt.put(node, System.nanoTime());
+            } else if (failure instanceof IOException notAcknowledged) {
+                lostSession = notAcknowledged;
+            }
+            timer.schedule(() -> sendHeartbeat(node, stream), INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    /** Waits until each node has had a heartbeat acknowledged after the given {@link System#nanoTime}. */
+    void awaitAcknowledgments(long since) throws IOException, InterruptedException {
+        while (acknowledgedAt.values().stream().filter(time -> time - since > 0).count() < size()) {
+            if (lostSession != null || System.nanoTime() - since > MAX_RECOVERY_TIME.toNanos()) {
+                throw new IOException("some nodes receive no acknowledgments", lostSession);
+            }
+            Thread.sleep(100);
+        }
+    }
+
     @Override
     public void close() {
+        timer.shutdownNow();
         nodes.close();
     }
 }

@@ -89,10 +89,12 @@ public final class Main {
             case "restarts" -> new RestartBenchmark(builds, certs, scratch).measure();
             case "connections" -> new ConnectionBenchmark(builds, certs, scratch).measure();
             case "memory" -> new MemoryBenchmark(builds, certs, scratch).measure();
-            case "scale" -> new ScaleBenchmark(builds.get(0), certs, scratch).measure();
+            case "scale" -> new ScaleBenchmark().measure(builds, certs, scratch);
             case "failover" -> new FailoverBenchmark(builds.get(0), certs, scratch).measure();
             case "floods" -> new FloodBenchmark(builds, certs, scratch).measure();
-            case "renewals" -> new RenewalBenchmark(builds.get(0), certs, scratch).measure();
+            case "renewals" -> new RenewalBenchmark(builds, scratch).measure();
+            case "commands" -> new CommandBenchmark(builds, scratch).measure();
+            case "namespaces" -> new NamespaceBenchmark(builds, certs, scratch).measure();
             default -> throw new IllegalArgumentException("unknown benchmark " + name);
         };
     }

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
-import java.util.function.BiConsumer;
 
 /**
  * Measures a restart after kill -9, from the launch of the server until it has acknowledged a heartbeat from every
@@ -48,21 +47,12 @@ final class RestartBenchmark {
                 measurements.put(Etcd.NAME, prepareEtcd(closer));
             }
             Comparison acknowledged = Comparison.of(measurements);
-            Table table = new Table(
-                    "Server restart after kill -9, with " + NODES + " registered nodes" + Comparison.TITLE_SUFFIX,
-                    "metric",
-                    "server",
-                    "value",
-                    "ratio (gateway / row)");
-            BiConsumer<String, Comparison> addRows = (label, values) -> measurements
-                    .keySet()
-                    .forEach(name -> table.row(label, name, values.median(name), values.gatewayRatio(name)));
-            addRows.accept("time until every node's heartbeat is acknowledged, s", acknowledged);
-            addRows.accept("total CPU time, s", cpu);
-            addRows.accept("CPU time until ready, s", cpuUntilReady);
-            addRows.accept("CPU time per new connection, ms", cpuPerConnection);
-            addRows.accept("resident memory, MiB", resident);
-            return table;
+            return Table.of("Server restart after kill -9, with " + NODES + " registered nodes")
+                    .rows("time until every node's heartbeat is acknowledged, s", acknowledged)
+                    .rows("total CPU time, s", cpu)
+                    .rows("CPU time until ready, s", cpuUntilReady)
+                    .rows("CPU time per new connection, ms", cpuPerConnection)
+                    .rows("resident memory, MiB", resident);
         }
     }
 

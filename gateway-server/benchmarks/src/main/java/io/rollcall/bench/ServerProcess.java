@@ -61,7 +61,7 @@ final class ServerProcess implements Closeable {
      * @param options additional command-line options
      */
     static ServerProcess gateway(Build build, Path certs, Path dataDir, List<String> options) throws IOException {
-        List<String> command = new ArrayList<>(build.command());
+        List<String> command = new ArrayList<>(build.command("rollcall-gateway", "serve"));
         command.addAll(List.of(
                 "--config",
                 certs.resolve("gateway.yaml").toString(),
@@ -143,10 +143,6 @@ final class ServerProcess implements Closeable {
         return ports.get(1);
     }
 
-    int enrollPort() {
-        return ports.get(ports.size() - 1);
-    }
-
     /** Returns how long to warm this server up: the given time for a JVM, and a fifth of it for a native program. */
     Duration warmUpTime(Duration forJvm) {
         return isJvm ? forJvm : forJvm.dividedBy(5);
@@ -185,6 +181,12 @@ final class ServerProcess implements Closeable {
         }
         throw new IOException(
                 "the server is still busy " + MAX_BACKGROUND_TIME.toSeconds() + " s after the load ended");
+    }
+
+    double cpuPercentDuring(Duration time) throws IOException, InterruptedException {
+        long before = cpuMicros();
+        Thread.sleep(time.toMillis());
+        return (cpuMicros() - before) / 10.0 / time.toMillis();
     }
 
     private Path proc() {

@@ -35,16 +35,8 @@ final class StartupBenchmark {
             });
         }
         Comparison time = Comparison.of(measurements);
-        Table table = new Table(
-                "Startup with " + NODES + " nodes" + Comparison.TITLE_SUFFIX,
-                "server",
-                "time until ready, s",
-                "time ratio (gateway / row)",
-                "CPU time, s",
-                "CPU time ratio (gateway / row)");
-        for (String name : measurements.keySet()) {
-            table.row(name, time.median(name), time.gatewayRatio(name), cpu.median(name), cpu.gatewayRatio(name));
-        }
-        return table;
+        return Table.of("Startup with " + NODES + " nodes")
+                .rows("time until ready, s", time)
+                .rows("CPU time, s", cpu);
     }
 }

@@ -26,6 +26,22 @@ final class Table {
         return this;
     }
 
+    /** Returns a table for {@link #rows}. */
+    static Table of(String title) {
+        return new Table(
+                title + " (medians; each ratio is followed by its range)",
+                "metric",
+                "server",
+                "value",
+                "ratio (gateway / row)");
+    }
+
+    /** Adds one row for each server. */
+    Table rows(String metric, Comparison values) {
+        values.servers().forEach(server -> row(metric, server, values.median(server), values.gatewayRatio(server)));
+        return this;
+    }
+
     private static String text(Object cell) {
         return cell instanceof Number number ? String.format(Locale.ROOT, "%,d", number.longValue()) : cell.toString();
     }

@@ -1,0 +1,102 @@
+package io.rollcall.bench;
+
+import com.google.common.util.concurrent.Futures;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.DoubleConsumer;
+
+/** Measures a gateway with 1,000 namespaces: first empty, and then with five nodes each that send heartbeats and watch. */
+record NamespaceBenchmark(List<Build> builds, Path certs, Path scratch) {
+    private static final int NAMESPACES = 1_000;
+    private static final int NODES_EACH = 5;
+    private static final int CONNECTED_ROUNDS = 2;
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
+    private static final Duration RUN_TIME = Duration.ofSeconds(20);
+
+    Table measure() throws Exception {
+        Map<String, Installation> installations = new LinkedHashMap<>();
+        for (Build build : builds) {
+            Installation installation = new Installation(build, scratch);
+            ServerProcess gateway = installation.start(List.of());
+            try (gateway) {
+                for (int number = 0; number < NAMESPACES; number++) {
+                    installation.createNamespace("tenant-" + number);
+                }
+            }
+            installations.put(build.name(), installation);
+        }
+        Table table = Table.of(NAMESPACES + " namespaces");
+        measureEmpty(installations, table);
+        measureConnected(installations, table);
+        return table;
+    }
+
+    private static void measureEmpty(Map<String, Installation> installations, Table table) throws Exception {
+        Comparison untilReady = new Comparison();
+        Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
+        installations.forEach((name, installation) -> measurements.put(name, () -> {
+            try (ServerProcess gateway = installation.start(List.of())) {
+                untilReady.add(name, gateway.cpuMicros() / 1e6);
+                Thread.sleep(SETTLING_TIME.toMillis());
+                return gateway.cpuPercentDuring(RUN_TIME);
+            }
+        }));
+        Comparison idle = Comparison.of(measurements);
+        table.rows("empty: CPU until ready, s", untilReady).rows("empty: idle CPU, % of a core", idle);
+    }
+
+    private void measureConnected(Map<String, Installation> installations, Table table) throws Exception {
+        Comparison resident = new Comparison();
+        Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
+        installations.forEach((name, installation) -> measurements.put(name, () -> {
+            try (ServerProcess gateway = installation.start(List.of());
+                    Nodes nodes = enrolledNodes(installation)) {
+                Fleet fleet = Fleet.ofGateway(nodes);
+                nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
+                DeliveryRecorder watches = new DeliveryRecorder();
+                nodes.channels().forEach(channel -> new GatewayWatchClient().watch(channel, watches));
+                return measure(gateway, fleet, watches, sample -> resident.add(name, sample));
+            }
+        }));
+        if (Etcd.isInstalled()) {
+            measurements.put(Etcd.NAME, () -> measureEtcd(resident));
+        }
+        table.rows("connected: CPU, % of a core", Comparison.of(measurements, CONNECTED_ROUNDS))
+                .rows("connected: resident memory, MiB", resident);
+    }
+
+    private static Nodes enrolledNodes(Installation installation) throws Exception {
+        for (int number = 0; Files.notExists(installation.credentials(NAMESPACES * NODES_EACH)); number++) {
+            installation.enroll("tenant-" + number, NODES_EACH);
+        }
+        return installation.connect();
+    }
+
+    private double measureEtcd(Comparison resident) throws Exception {
+        try (ServerProcess etcd = Etcd.start(certs, Files.createTempDirectory(scratch, Etcd.NAME));
+                Nodes nodes = Nodes.withoutTokens(certs, etcd.port(), NAMESPACES * NODES_EACH)) {
+            Fleet fleet = Fleet.ofEtcd(nodes);
+            nodes.register((channel, id) -> fleet.keepAliveAfter(Futures.immediateVoidFuture(), id - 1));
+            DeliveryRecorder watches = new DeliveryRecorder();
+            nodes.channels().forEach(channel -> new EtcdWatchClient().watch(channel, watches));
+            return measure(etcd, fleet, watches, sample -> resident.add(Etcd.NAME, sample));
+        }
+    }
+
+    private static double measure(ServerProcess server, Fleet fleet, DeliveryRecorder watches, DoubleConsumer resident)
+            throws Exception {
+        try (fleet) {
+            Thread.sleep(SETTLING_TIME.toMillis());
+            long start = System.nanoTime();
+            double cpu = server.cpuPercentDuring(RUN_TIME);
+            resident.accept(server.residentMebibytes());
+            fleet.awaitAcknowledgments(start);
+            watches.requireOpen();
+            return cpu;
+        }
+    }
+}
