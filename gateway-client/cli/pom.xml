@@ -10,6 +10,18 @@
   <artifactId>rollcall-cli</artifactId>
   <name>Rollcall command line</name>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <!-- NetworkThreads compiles against this library, which gRPC already needs at run time. -->
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-core</artifactId>
+        <version>${grpc.version}</version>
+        <scope>compile</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>

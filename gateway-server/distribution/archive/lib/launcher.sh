@@ -4,6 +4,7 @@
 # shellcheck disable=SC2154
 
 min_java=17
+runtime='' archive='' cache_option=''
 
 fail() {
   printf '%s: %s\n' "${0##*/}" "$*" >&2
@@ -50,7 +51,7 @@ prepare_java() {
 # only by its size and timestamp. A reproducible build can preserve both, and the JVM would then run the archived
 # classes of the old jar. The name therefore depends on the contents of Rollcall's jars, which also list the libraries.
 class_archive() {
-  checksum=$({ printf '%s\n' "$home" "$runtime" && cat "$home"/lib/rollcall*.jar; } | cksum)
+  checksum=$({ printf '%s\n' "$home" "$runtime" "$@" && cat "$home"/lib/rollcall*.jar; } | cksum)
   printf '%s\n' "$home/lib/classes-${checksum%% *}.jsa"
 }
 
@@ -67,24 +68,63 @@ launch() {
   set -f # JAVA_OPTS is split into words, but an option such as -Xlog:gc* must not be expanded as a file name pattern.
   # shellcheck disable=SC2086
   exec "$java" "@$options" $collector ${archive:+"-XX:SharedArchiveFile=$archive" -Xlog:cds=off} $counters \
-    ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
+    ${cache_option:+"$cache_option"} ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
 }
 
 # run_server JAR ARGUMENT...: runs a program with the gateway's JVM options, and with the archive that
 # create-class-archive has created, if that is up to date.
 run_server() {
   prepare_java
-  collector='' archive=''
+  collector=
   for file in "$home"/lib/classes-*.jsa; do
     if [ -r "$file" ] && [ "$file" = "$(class_archive)" ]; then archive=$file; fi
   done
   launch "$home/conf/jvm.options" "$@"
 }
 
+# use_class_cache KIND CLASS: sets $archive to the user's class-data archive for one KIND of short commands, which halves
+# their time. If there is none, this run lists its classes, and a background process archives them after it has exited.
+# A run counts only if it has loaded CLASS, which shows that it has reached a gateway.
+# shellcheck disable=SC3067 # Every sh that runs Java supports -O.
+use_class_cache() {
+  prepare_java
+  # An archive is code, so root must not use another user's, as after "sudo -E".
+  [ -O "${XDG_CACHE_HOME:-${HOME:-}}" ] || return 0
+  cache=${XDG_CACHE_HOME:-$HOME/.cache}/rollcall
+  case $cache in *[:%]* | [!/]*) return 0 ;; esac # The JVM would interpret these characters.
+  { [ -d "$cache" ] || (umask 077 && mkdir -p "$cache" 2>/dev/null); } && [ -O "$cache" ] || return 0
+  # The JVM ignores the archive after a jar's timestamp has changed.
+  entry=$(class_archive "$(LC_ALL=C TZ=UTC ls -ln "$home/lib")")
+  entry=${entry##*-}
+  entry=$cache/$1-${entry%.jsa}
+
+  # A truncated archive crashes the JVM, so the file's name is its size. The JVM detects other damage.
+  for file in "$entry"/[0-9]*; do
+    if [ -r "$file" ] && [ "$(($(wc -c <"$file")))" = "${file##*/}" ]; then
+      archive=$file cache_option=-XX:+VerifySharedSpaces
+      return
+    fi
+  done
+  # The directory is also the lock. After a failure it remains, and prevents another attempt for an hour.
+  find "$cache" -maxdepth 1 -name "$1-*" -mmin +60 -exec rm -rf {} + 2>/dev/null || true
+  mkdir "$entry" 2>/dev/null || return 0
+  cache_option=-XX:DumpLoadedClassList=$entry/list
+  (fill_class_cache "$2" &) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
+}
+
+fill_class_cache() {
+  cd /
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  while kill -0 $$; do sleep 1; done
+  grep -q "^$1" "$entry/list" || exec rm -r "$entry"
+  "$java" -Xshare:dump -Xmx128m -XX:+UseSerialGC "-XX:SharedClassListFile=$entry/list" \
+    "-XX:SharedArchiveFile=$entry/new" -cp "$home/lib/rollcall.jar" && mv "$entry/new" "$entry/$(($(wc -c <"$entry/new")))"
+  rm -f "$entry/list" "$entry/new"
+}
+
 # run_tool JAR ARGUMENT...: runs a program that should start quickly and use little memory.
 run_tool() {
-  prepare_java
-  archive=
+  [ -n "$runtime" ] || prepare_java
   # The serial garbage collector needs the least memory, but the JVM refuses to start if two collectors are selected.
   case "${JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
     *-XX:+Use*GC*) collector= ;;

@@ -68,6 +68,8 @@ public final class Main {
 
     /** Runs the command and exits the JVM. */
     public static void main(String... args) {
+        // Netty would otherwise initialize Java Flight Recorder, which slows down each command.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         try {
             ProxyVariables.install(System.getenv());
         } catch (IllegalArgumentException e) {
@@ -76,7 +78,9 @@ public final class Main {
         }
         // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
-        System.exit(run(commandLine(args).setOut(out), args));
+        int exitCode = run(commandLine(args).setOut(out), args);
+        NetworkThreads.stop();
+        System.exit(exitCode);
     }
 
     /**

@@ -10,13 +10,13 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 
-/** Checks that the command line uses only the client's public API. Only the xDS relay may depend on gRPC directly. */
+/** Checks that the command line uses only the client's public API. Only two classes may depend on gRPC directly. */
 @AnalyzeClasses(packages = "io.rollcall.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
     static final ArchRule cli_dependsOnlyOnTheClientApi = classes()
             .that()
-            .doNotBelongToAnyOf(AdsRelay.class)
+            .doNotBelongToAnyOf(AdsRelay.class, NetworkThreads.class)
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
