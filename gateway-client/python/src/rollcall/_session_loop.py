@@ -529,7 +529,9 @@ def _continues(previous: Registration, updated: Registration) -> bool:
 
 def _refuses_description(error: BaseException) -> bool:
     """Returns whether the gateway refused a registration because of the node's address, capabilities or metadata."""
-    return isinstance(error, GatewayError) and (error.code == "INVALID_ARGUMENT" or error.reason == "TOO_MUCH_METADATA")
+    return isinstance(error, GatewayError) and (
+        error.code == "INVALID_ARGUMENT" or error.reason in ("TOO_MUCH_METADATA", "MEMORY_BUDGET_EXHAUSTED")
+    )
 
 
 def _fresh_incarnation() -> int:

@@ -63,7 +63,7 @@ etcd:
 # Required if etcd and tlsSecret are both set.
 peerTlsSecret: ""
 
-# The heap is a percentage of the memory limit. 3Gi fits three namespaces with the default quotas. There is no CPU
+# The heap is a percentage of the memory limit. 3Gi fits 1,000 namespaces and 15,000 nodes. There is no CPU
 # limit, because throttling delays heartbeats.
 resources:
   requests:

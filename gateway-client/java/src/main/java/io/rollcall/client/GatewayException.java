@@ -168,7 +168,9 @@ public final class GatewayException extends RuntimeException {
 
     /** Returns whether the gateway refused a registration because of the node's address, capabilities or metadata. */
     boolean refusesDescription() {
-        return code == Status.Code.INVALID_ARGUMENT || "TOO_MUCH_METADATA".equals(reason);
+        return code == Status.Code.INVALID_ARGUMENT
+                || "TOO_MUCH_METADATA".equals(reason)
+                || "MEMORY_BUDGET_EXHAUSTED".equals(reason);
     }
 
     /** Returns whether the gateway refused the credentials of an enrolled directory, which are being renewed. */

@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Date;
@@ -40,12 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class X509Builder {
     private static final SecureRandom RANDOM = new SecureRandom();
-    /**
-     * All signers share one Bouncy Castle provider, because creating a provider takes longer than signing a
-     * certificate.
-     */
-    private static final Provider PROVIDER = new BouncyCastleProvider();
-
     private final X500Name issuer;
     private final PublicKey issuerKey;
     private final PrivateKey key;
@@ -147,8 +142,17 @@ final class X509Builder {
                     case "EdDSA" -> "Ed25519";
                     default -> "SHA256withECDSA";
                 };
-        // Sign with the Bouncy Castle provider, because the JDK's providers do not recognize the algorithm name
-        // "SHA256withRSAandMGF1".
-        return new JcaContentSignerBuilder(algorithm).setProvider(PROVIDER).build(key);
+        // The JDK's own ECDSA is slow, and the JDK does not recognize the name "SHA256withRSAandMGF1".
+        Provider preferred = Security.getProviders()[0];
+        boolean usesPreferred =
+                algorithm.equals("SHA256withECDSA") && preferred.getService("Signature", algorithm) != null;
+        return new JcaContentSignerBuilder(algorithm)
+                .setProvider(usesPreferred ? preferred : Fallback.PROVIDER)
+                .build(key);
+    }
+
+    /** A separate class, because creating the provider is slow, and a gateway rarely needs it. */
+    private static final class Fallback {
+        static final Provider PROVIDER = new BouncyCastleProvider();
     }
 }

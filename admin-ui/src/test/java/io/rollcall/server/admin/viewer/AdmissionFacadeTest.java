@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -53,7 +54,7 @@ class AdmissionFacadeTest {
         store = SqliteRecordStore.open(dir);
         blocks = new CertificateBlocklist(store);
         blocks.onChange(namespace -> notifications.add(namespace + " " + blocks.contains(NODE, "1f2e")));
-        quotas = new NamespaceQuotas(Map.of(ALPHA, TestSettings.DEFAULTS));
+        quotas = TestQuotas.of(Map.of(ALPHA, TestSettings.DEFAULTS));
         admission = facade(blocks);
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.server.app;
 
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.AccessPart;
+import io.rollcall.server.access.cert.SignatureProviders;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.transport.TlsLibrary;
 import io.rollcall.server.admin.AdminPart;
@@ -67,6 +68,7 @@ public final class Gateway implements AutoCloseable {
         // Load the native libraries before any file is opened, so that their failure is not reported as a file error.
         TlsLibrary.require();
         SqliteLibrary.require();
+        SignatureProviders.conscrypt();
         return new StartupRetry(config, dependencies.ticker()).run(() -> startOnce(config, dependencies));
     }
 
@@ -110,8 +112,8 @@ public final class Gateway implements AutoCloseable {
                 store.freshness());
 
         adminListeners = new AdminPart.Listeners(changes, cluster, clock);
-        List<RegistryListener> listeners =
-                new ArrayList<>(List.of(access.nodeCredentials(), audit.lastRefusals(), audit.namespaces()));
+        List<RegistryListener> listeners = new ArrayList<>(
+                List.of(quotas.budget(), access.nodeCredentials(), audit.lastRefusals(), audit.namespaces()));
         listeners.addAll(adminListeners.all());
         listeners.addAll(dependencies.extraListeners());
         nodes = RegistryPart.open(
@@ -156,8 +158,9 @@ public final class Gateway implements AutoCloseable {
                 base.config().get(Setting.HOST), api.nodePort.endpoint().port());
     }
 
-    public int managedNamespaceCount() {
-        return tenants.enrollment().state().namespaces().records().countCreated();
+    /** Returns a warning if the stored namespaces and their nodes need more memory than the gateway has. */
+    public Optional<String> findMemoryShortage() {
+        return tenants.quotas().budget().findShortage(0);
     }
 
     public String consoleUrl() {

@@ -64,13 +64,12 @@ public record TestEnrollment(GatewayFixture fixture) {
                 record(name)
                         .with(namespace.withAuthorities(List.of(
                                 namespace.authorities().get(0),
-                                new Authority(
+                                Authority.of(
                                         next.generation(),
                                         next.certificate(),
                                         next.tokenKey(),
                                         next.encryptedKeys(),
-                                        Instant.now().minusSeconds(60),
-                                        null)))));
+                                        Instant.now().minusSeconds(60))))));
     }
 
     public ManagedNamespace namespace(String name) {

@@ -56,13 +56,13 @@ public record AccessPart(
 
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         TokenCache tokens = new TokenCache();
-        Connections connections =
-                new Connections(policies, quotas::maxConnections, trust, tokens, listener, freshness, clock);
+        Connections connections = new Connections(policies, quotas, trust, tokens, listener, freshness, clock);
 
         ConnectionSweeper sweeper = new ConnectionSweeper(connections, threads.sweeps, base.ticker());
         policies.onChange(sweeper::sweepSoon);
         threads.sweeps.scheduleWithFixedDelay(sweeper::sweep, 1, 1, TimeUnit.SECONDS);
-        threads.repeat(
+        freshness.poll(
+                threads,
                 () -> {
                     if (freshness.isBehind()) {
                         sweeper.sweepSoon();

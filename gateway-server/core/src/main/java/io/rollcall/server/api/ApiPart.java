@@ -90,6 +90,7 @@ public final class ApiPart {
                 base.alarms(),
                 base.clock());
 
+        metrics.addBudgetMetrics(quotas.budget().memory());
         metrics.addClusterMetrics(cluster, forwarding);
         metrics.addEnrollmentMetrics(tenants.enrollment().counts());
         metrics.addExpiryMetrics(fileExpiry, access.nodeCredentials(), base.clock());
@@ -130,8 +131,8 @@ public final class ApiPart {
                         cluster::servingGateways);
         eventLoops.forEach(loops -> loops.registerWith(base.watchdog()));
 
-        base.threads().repeat(readiness::updateGrpcHealth, STATUS_INTERVAL);
-        base.threads().repeat(this::disconnectNodesIfOutdated, STATUS_INTERVAL);
+        nodes.registry().freshness().poll(base.threads(), readiness::updateGrpcHealth, STATUS_INTERVAL);
+        nodes.registry().freshness().poll(base.threads(), this::disconnectNodesIfOutdated, STATUS_INTERVAL);
     }
 
     /** An outdated gateway cannot read new changes, so the nodes that stayed connected would never receive one. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.threads.SharedExecutors;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,5 +43,12 @@ public interface Freshness {
      */
     default CompletableFuture<Boolean> catchUp() {
         return CompletableFuture.completedFuture(true);
+    }
+
+    /** Repeats a task that reacts to the state of a shared store. A standalone gateway never needs to run it. */
+    default void poll(SharedExecutors threads, Runnable task, Duration interval) {
+        if (this != ALWAYS_CURRENT) {
+            threads.repeat(task, interval);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param suspected the number of suspected nodes in {@code nodes}
  * @param failed the number of failed nodes in {@code nodes}
  * @param detailBytes the total size in bytes of the hosts, capabilities and metadata of all {@code nodes}
+ * @param detailMemory like {@code detailBytes}, but with the overhead of each string
  * @param branches the branch (a line of history, like a PostgreSQL timeline) on which each revision was created; see
  *     {@link Branches}
  */
@@ -41,6 +43,7 @@ public record NamespaceState(
         int suspected,
         int failed,
         long detailBytes,
+        long detailMemory,
         Branches branches) {
 
     /** Returns the state of a namespace in which no node has ever registered. */
@@ -51,6 +54,7 @@ public record NamespaceState(
                 LeaderRegister.empty(now),
                 NodeMap.empty(),
                 EndedSessions.none(),
+                0,
                 0,
                 0,
                 0,
@@ -71,13 +75,24 @@ public record NamespaceState(
         int suspected = 0;
         int failed = 0;
         long detailBytes = 0;
+        long detailMemory = 0;
         for (Node node : nodes.values()) {
             suspected += countIf(node, NodeStatus.SUSPECTED);
             failed += countIf(node, NodeStatus.FAILED);
-            detailBytes += detailBytes(node);
+            detailBytes += node.details().bytes();
+            detailMemory += node.details().estimatedBytes();
         }
         return new NamespaceState(
-                revision, bootstrap, leader, nodes, endedSessions, suspected, failed, detailBytes, branches);
+                revision,
+                bootstrap,
+                leader,
+                nodes,
+                endedSessions,
+                suspected,
+                failed,
+                detailBytes,
+                detailMemory,
+                branches);
     }
 
     /**
@@ -94,6 +109,7 @@ public record NamespaceState(
                 suspected,
                 failed,
                 detailBytes,
+                detailMemory,
                 branches.startedAs(branch));
     }
 
@@ -220,6 +236,7 @@ public record NamespaceState(
                 suspected,
                 failed,
                 detailBytes,
+                detailMemory,
                 branches.with(newRevision));
     }
 
@@ -233,12 +250,22 @@ public record NamespaceState(
                 suspected,
                 failed,
                 detailBytes,
+                detailMemory,
                 branches.with(newRevision));
     }
 
     NamespaceState with(EndedSessions newEndedSessions) {
         return new NamespaceState(
-                revision, bootstrap, leader, nodes, newEndedSessions, suspected, failed, detailBytes, branches);
+                revision,
+                bootstrap,
+                leader,
+                nodes,
+                newEndedSessions,
+                suspected,
+                failed,
+                detailBytes,
+                detailMemory,
+                branches);
     }
 
     private NamespaceState withNodeChange(
@@ -251,7 +278,8 @@ public record NamespaceState(
                 endedSessions,
                 suspected + countIf(after, NodeStatus.SUSPECTED) - countIf(before, NodeStatus.SUSPECTED),
                 failed + countIf(after, NodeStatus.FAILED) - countIf(before, NodeStatus.FAILED),
-                detailBytes + detailBytesAdded(before, after),
+                detailBytes + growth(before, after, NodeDetails::bytes),
+                detailMemory + growth(before, after, NodeDetails::estimatedBytes),
                 branches.with(newRevision));
     }
 
@@ -259,13 +287,13 @@ public record NamespaceState(
      * Returns the number of bytes by which a node's details grew. The result is negative if they shrank. Most updates
      * change only the node's status, so this method returns 0 without measuring the details if they are unchanged.
      */
-    private static int detailBytesAdded(@Nullable Node before, @Nullable Node after) {
+    private static int growth(@Nullable Node before, @Nullable Node after, ToIntFunction<NodeDetails> measure) {
         boolean isSame = before != null && after != null && before.details().equals(after.details());
-        return isSame ? 0 : detailBytes(after) - detailBytes(before);
+        return isSame ? 0 : size(after, measure) - size(before, measure);
     }
 
-    private static int detailBytes(@Nullable Node node) {
-        return node == null ? 0 : node.details().bytes();
+    private static int size(@Nullable Node node, ToIntFunction<NodeDetails> measure) {
+        return node == null ? 0 : measure.applyAsInt(node.details());
     }
 
     private static int countIf(@Nullable Node node, NodeStatus status) {

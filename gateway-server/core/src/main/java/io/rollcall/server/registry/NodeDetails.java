@@ -103,7 +103,7 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
     }
 
     /** Returns the approximate size in memory, which is the text plus the overhead of each string. */
-    int estimatedBytes() {
+    public int estimatedBytes() {
         return bytes() + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());
     }
 

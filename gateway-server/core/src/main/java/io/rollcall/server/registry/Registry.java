@@ -10,7 +10,6 @@ import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -54,8 +53,8 @@ public final class Registry implements AutoCloseable {
     /** Like {@link #damaged}, for the records outside the registry. Guarded by {@code this}. */
     private final Map<NamespaceName, String> withDamagedRecords = new ConcurrentHashMap<>();
 
-    /** The namespaces that this gateway currently serves. Updates replace the whole map (copy-on-write). */
-    private volatile SortedMap<NamespaceName, NamespaceRegistry> served = Collections.emptySortedMap();
+    /** The namespaces that this gateway currently serves. */
+    private final SortedMap<NamespaceName, NamespaceRegistry> served = new ConcurrentSkipListMap<>();
     /**
      * The slots that this gateway owns, by slot number. A slot is a group of namespaces that have the same owner.
      * Updates are guarded by {@code this}.
@@ -150,9 +149,7 @@ public final class Registry implements AutoCloseable {
                 // Discard the history as outdated: another gateway committed changes after the history was loaded.
                 : List.of();
         listeners.forEach(listener -> listener.begin(name, namespace.state(), currentHistory));
-        SortedMap<NamespaceName, NamespaceRegistry> updated = new TreeMap<>(served);
-        updated.put(name, namespace);
-        served = Collections.unmodifiableSortedMap(updated);
+        served.put(name, namespace);
         Ownership ownership = ownerships.get(store.slot(name));
         if (ownership != null) {
             notifyPromoted(namespace, ownership);
@@ -301,9 +298,7 @@ public final class Registry implements AutoCloseable {
     }
 
     private void stopServing(NamespaceName name) {
-        SortedMap<NamespaceName, NamespaceRegistry> updated = new TreeMap<>(served);
-        if (updated.remove(name) != null) {
-            served = Collections.unmodifiableSortedMap(updated);
+        if (served.remove(name) != null) {
             if (ownerships.containsKey(store.slot(name))) {
                 listeners.forEach(listener -> listener.demoted(name));
             }
@@ -420,7 +415,7 @@ public final class Registry implements AutoCloseable {
 
     /** Returns all currently served namespaces, ordered by name. */
     public Collection<NamespaceRegistry> all() {
-        return served.values();
+        return List.copyOf(served.values());
     }
 
     public Optional<NamespaceRegistry> find(NamespaceName name) {

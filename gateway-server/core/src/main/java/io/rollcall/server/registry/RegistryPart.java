@@ -55,7 +55,11 @@ public record RegistryPart(
         LeaseSweeper sweeper = new LeaseSweeper(registry, leases, leaseSettings, ticker, base.clock());
 
         base.threads().repeat(feed::notifyProgress, Duration.ofSeconds(5));
-        base.threads().repeat(new StateAgeNotifier(feed, registry.freshness())::check, StateAgeNotifier.CHECK_INTERVAL);
+        registry.freshness()
+                .poll(
+                        base.threads(),
+                        new StateAgeNotifier(feed, registry.freshness())::check,
+                        StateAgeNotifier.CHECK_INTERVAL);
         base.threads().repeat(duplicates::check, Duration.ofSeconds(2));
         base.watchdog().watch(registry.writerHeartbeat());
         base.watchdog().watch(sweeper.threadHeartbeat());

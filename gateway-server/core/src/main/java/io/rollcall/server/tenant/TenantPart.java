@@ -1,9 +1,11 @@
 package io.rollcall.server.tenant;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.cluster.Cluster;
@@ -33,7 +35,10 @@ public record TenantPart(
             BasePart base, RecordStore store, Audit audit, Freshness freshness, ReloadReports reports)
             throws IOException {
         DamagedRecords records = new DamagedRecords(store);
-        NamespaceQuotas quotas = new NamespaceQuotas(Map.of());
+        NamespaceQuotas quotas = new NamespaceQuotas(
+                Map.of(),
+                new GatewayBudget(
+                        Runtime.getRuntime().maxMemory(), base.config().get(Setting.MAX_CONNECTIONS)));
 
         CertificateBlocklist blocklist = new CertificateBlocklist(records);
         TrustPolicies policies = new TrustPolicies(blocklist::contains);

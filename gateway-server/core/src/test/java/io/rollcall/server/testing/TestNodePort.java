@@ -21,7 +21,6 @@ import io.rollcall.server.access.auth.ConnectionSweeper;
 import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.grpc.ConnectionIdentifier;
 import io.rollcall.server.access.grpc.IdentityInterceptor;
-import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.permissions.AccessInterceptor;
 import io.rollcall.server.access.permissions.MethodPermissions;
 import io.rollcall.server.access.permissions.SubjectInterceptor;
@@ -38,6 +37,7 @@ import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.error.RefusalInterceptor;
 import io.rollcall.server.base.error.RefusalThrottle;
 import io.rollcall.server.registry.Freshness;
@@ -99,7 +99,7 @@ public final class TestNodePort implements AutoCloseable {
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
                 policies,
-                new NamespaceQuotas(config.namespaceSettings())::maxConnections,
+                TestQuotas.of(config.namespaceSettings()),
                 trust,
                 tokens,
                 listener,

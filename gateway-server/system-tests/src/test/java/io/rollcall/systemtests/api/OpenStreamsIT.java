@@ -101,7 +101,7 @@ class OpenStreamsIT {
         }
     }
 
-    private static RegisterNodeRequest registration(int node, int kilobytes) {
+    static RegisterNodeRequest registration(int node, int kilobytes) {
         RegisterNodeRequest.Builder request = RegisterNodeRequest.newBuilder()
                 .setNodeId(node)
                 .setIpAddress("10.0.0.1")
@@ -191,6 +191,7 @@ class OpenStreamsIT {
                         "RESOURCE_EXHAUSTED RESPONSE_BUFFER_FULL",
                         "RESOURCE_EXHAUSTED REQUEST_BUFFER_FULL",
                         "RESOURCE_EXHAUSTED TOO_MANY_CALLS",
+                        "RESOURCE_EXHAUSTED MEMORY_BUDGET_EXHAUSTED",
                         "RESOURCE_EXHAUSTED TOO_MANY_WATCHERS");
     }
 

@@ -12,6 +12,7 @@ import io.rollcall.client.NodeSession;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -131,7 +132,7 @@ class LargeFleetIT {
     }
 
     private GatewayProcess start(GatewayBuilder builder) {
-        GatewayProcess gateway = builder.startProcess();
+        GatewayProcess gateway = builder.startProcess(new GatewayJvm().heap("384m"));
         opened.addLast(gateway); // The nodes deregister before the gateways stop.
         builders.put(gateway, builder);
         return gateway;

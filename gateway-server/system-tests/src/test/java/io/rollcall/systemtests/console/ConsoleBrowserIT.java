@@ -14,6 +14,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
@@ -86,7 +87,7 @@ class ConsoleBrowserIT {
                 .port(port)
                 .options("--console-port", Integer.toString(consolePort), "--quota-nodes", "20000")
                 .options("--heartbeat-interval", "1h", "--node-timeout", "1d");
-        return Boolean.getBoolean("rollcall.all") ? builder.startProcess() : builder.start();
+        return Boolean.getBoolean("rollcall.all") ? builder.startProcess(new GatewayJvm().heap("1g")) : builder.start();
     }
 
     @BeforeEach

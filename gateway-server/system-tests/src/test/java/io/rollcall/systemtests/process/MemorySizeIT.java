@@ -42,7 +42,7 @@ class MemorySizeIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "-XX:MaxRAM=3g -XX:+UseSerialGC",
+                "-XX:MaxRAM=1g -XX:+UseSerialGC",
                 "-XX:MaxRAM=3g -XX:+UseG1GC",
                 "-XX:MaxRAM=64g -Xmx2g -XX:+UseSerialGC"
             })
@@ -64,19 +64,17 @@ class MemorySizeIT {
             try (ChildProcess properties = ChildProcess.command(
                     List.of(jcmd, Long.toString(gateway.pid()), "VM.system_properties"), Map.of())) {
                 String limit = properties.awaitLine("io.netty.maxDirectMemory=").split("=", 2)[1];
-                // The exact value depends on the limit on open files, which can lower max-connections.
                 assertThat(Long.parseLong(limit) >> 20).as("MiB").isBetween(240L, 800L);
             }
         }
     }
 
     @Test
-    void aSmallerContainer_causesAWarningThatNamesTheDocumentedSize() throws Exception {
-        try (ChildProcess check = run("-XX:MaxRAM=1536m -XX:+UseG1GC", "check-config")) {
+    void aHeapThatFillsItsContainer_causesAWarning() throws Exception {
+        try (ChildProcess check = run("-XX:MaxRAM=2g -Xmx2g", "check-config")) {
             assertThat(check.exitCode()).isZero();
             assertThat(String.join("\n", check.lines()))
-                    .containsPattern("only 102. MiB are available")
-                    .contains("memory limit of 3072 MiB", "-Xmx2048m")
+                    .contains("the heap of 2048 MiB leaves too little", "lower -Xmx")
                     .endsWith("The configuration is valid, with 1 warning.");
         }
     }

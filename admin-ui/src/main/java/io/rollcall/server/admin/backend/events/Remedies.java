@@ -81,6 +81,8 @@ public final class Remedies {
                 "use one connection per client, or raise quota-connections (per namespace)"
                         + " or max-connections (per gateway)";
             case TOO_MANY_CALLS -> "fix the client that leaves calls open, or raise quota-calls";
+            case MEMORY_BUDGET_EXHAUSTED ->
+                "give the gateway more memory, or lower the quotas of its largest namespaces";
             case TOO_MUCH_CALL_MEMORY -> "fix the client that leaves calls open, or raise quota-call-memory";
             case TOO_MANY_WATCHERS -> "fix the client that leaves watches open, or raise quota-watchers";
             case RESPONSE_BUFFER_FULL, REQUEST_BUFFER_FULL ->

@@ -108,7 +108,7 @@ final class ServeCommand extends Subcommand {
         Lifecycle lifecycle = new Lifecycle();
         try {
             Gateway gateway = lifecycle.register(starter.start(config));
-            StartupChecks.checkMemory(config, gateway.managedNamespaceCount()).forEach(log::warn);
+            gateway.findMemoryShortage().ifPresent(log::warn);
             gateway.watchConfig(source, hangUp);
             Optional<Path> password = gateway.consolePasswordFile();
             onExit.set(() -> shutDown(gateway));

@@ -143,13 +143,17 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     }
 
     private Consumption consumptionOf(NamespaceName namespace) {
-        return runtimes.apply(namespace).get(Consumption.class, Consumption::new);
+        return runtimes.apply(namespace).get(Consumption.class, () -> new Consumption(namespace));
     }
 
     /** What one namespace has used of its quotas. */
     private final class Consumption {
-        final OpenCalls calls = new OpenCalls();
+        final OpenCalls calls;
         private volatile @Nullable NamespaceRateLimiter limiter;
+
+        Consumption(NamespaceName namespace) {
+            calls = new OpenCalls(quotas.budget().of(namespace));
+        }
 
         /** Returns the rate limiters, which are replaced when the quotas change. Only a replacement locks. */
         NamespaceRateLimiter rateLimiter(Quotas limits) {

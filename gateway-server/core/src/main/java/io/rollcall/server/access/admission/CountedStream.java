@@ -99,7 +99,7 @@ final class CountedStream<Q, R> extends CountedCall<Q, R> {
 
     private void release() {
         if (reservedBytes > 0) {
-            calls.release(reservedBytes);
+            calls.releaseReply(reservedBytes);
         }
         queuedBytes = 0;
         reservedBytes = 0;

@@ -44,7 +44,7 @@ final class CountedUnary<Q, R> extends CountedCall<Q, R> {
                 return;
             }
             if (!UNREAD.compareAndSet(this, 0, bytes)) {
-                calls.release(bytes); // the call has already closed, so nothing else would release these bytes
+                calls.releaseReply(bytes); // the call has already closed, so nothing else would release these bytes
             }
         }
         super.sendMessage(message);
@@ -60,7 +60,7 @@ final class CountedUnary<Q, R> extends CountedCall<Q, R> {
     void releaseReplies() {
         long reserved = UNREAD.getAndSet(this, CLOSED);
         if (reserved > 0) {
-            calls.release(reserved);
+            calls.releaseReply(reserved);
         }
     }
 }

@@ -121,7 +121,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
             // Release this request's previous reservation before reserving its new total. The order matters for a
             // request that is larger than the quota, which is accepted only if nothing else is buffered. A leftover
             // reservation would count as other buffered data and cause the request to be refused.
-            calls.release(reservedBytes);
+            calls.releaseRequest(reservedBytes);
             reservedBytes = 0;
             try {
                 calls.reserveRequest(bytes, limits);
@@ -133,7 +133,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
 
         private void release() {
             if (calls != null && reservedBytes > 0) {
-                calls.release(reservedBytes);
+                calls.releaseRequest(reservedBytes);
             }
             receivedBytes = 0;
             reservedBytes = 0;

@@ -1,5 +1,7 @@
 package io.rollcall.server.access.admission;
 
+import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
@@ -17,7 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *       {@code quota-buffered-bytes}).
  * </ul>
  *
- * <p>Thread-safe and lock-free. The number of calls and their memory are packed into one long, so that a single atomic
+ * <p>All of this memory also counts against the {@link NamespaceBudget}.
+ *
+ * <p>Thread-safe. The number of calls and their memory are packed into one long, so that a single atomic
  * addition is enough to start or end a call.
  */
 public final class OpenCalls {
@@ -38,6 +42,11 @@ public final class OpenCalls {
 
     private final AtomicLong open = new AtomicLong();
     private final AtomicLong buffered = new AtomicLong();
+    private final NamespaceBudget budget;
+
+    OpenCalls(NamespaceBudget budget) {
+        this.budget = budget;
+    }
 
     /**
      * Counts a new call against the quotas until {@link #end} is called.
@@ -67,6 +76,8 @@ public final class OpenCalls {
         long packed = open.addAndGet(bytes);
         if (bytes > 0) {
             requireMemory(packed, bytes, quotas);
+        } else {
+            budget.release(-bytes);
         }
     }
 
@@ -79,9 +90,14 @@ public final class OpenCalls {
                             + " bytes plus its headers)")
                     .retryAfter(RETRY_WHEN_FULL);
         }
+        if (!budget.tryOpen(added % ONE_CALL)) {
+            open.addAndGet(-added);
+            throw NamespaceBudget.exhausted();
+        }
     }
 
     void end(int headerBytes) {
+        budget.release(CALL_BYTES + headerBytes);
         open.addAndGet(-cost(headerBytes));
     }
 
@@ -104,13 +120,13 @@ public final class OpenCalls {
     }
 
     /**
-     * Reserves buffer space for a reply. The space stays reserved until {@link #release} is called. A reply that is
+     * Reserves buffer space for a reply. The space stays reserved until {@link #releaseReply} is called. A reply that is
      * larger than the quota is accepted if nothing else is buffered.
      *
      * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
      */
     void reserveReply(long bytes, Quotas quotas) {
-        if (!tryReserve(bytes, quotas)) {
+        if (!tryReserve(bytes, GatewayBudget.REPLY_FACTOR, quotas)) {
             throw Refusal.RESPONSE_BUFFER_FULL
                     .because("this namespace's clients have too many unread replies (limit: "
                             + quotas.bufferedBytes()
@@ -125,7 +141,7 @@ public final class OpenCalls {
      * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
      */
     void reserveRequest(long bytes, Quotas quotas) {
-        if (!tryReserve(bytes, quotas)) {
+        if (!tryReserve(bytes, 1, quotas)) {
             throw Refusal.REQUEST_BUFFER_FULL
                     .because("this namespace's partially received requests use too much memory (limit: "
                             + quotas.bufferedBytes() + " bytes); finish sending those requests first")
@@ -133,17 +149,26 @@ public final class OpenCalls {
         }
     }
 
-    private boolean tryReserve(long bytes, Quotas quotas) {
+    private boolean tryReserve(long bytes, int budgetFactor, Quotas quotas) {
         long total = buffered.addAndGet(bytes);
         boolean fits = total <= quotas.bufferedBytes() || total <= bytes;
         if (!fits) {
             buffered.addAndGet(-bytes);
+        } else if (!budget.tryOpen(bytes * budgetFactor)) {
+            buffered.addAndGet(-bytes);
+            throw NamespaceBudget.exhausted();
         }
         return fits;
     }
 
-    /** Releases the buffer space of a reply or request that has been delivered or abandoned. */
-    void release(long bytes) {
+    /** Releases the buffer space of a reply that has been delivered or abandoned. */
+    void releaseReply(long bytes) {
         buffered.addAndGet(-bytes);
+        budget.release(bytes * GatewayBudget.REPLY_FACTOR);
+    }
+
+    void releaseRequest(long bytes) {
+        buffered.addAndGet(-bytes);
+        budget.release(bytes);
     }
 }

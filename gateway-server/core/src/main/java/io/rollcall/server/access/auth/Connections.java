@@ -2,6 +2,7 @@ package io.rollcall.server.access.auth;
 
 import io.rollcall.server.access.cert.CertificateRefusedException;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
+import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.token.VerifiedToken;
 import io.rollcall.server.access.trust.ClientTrustManager;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,34 +57,36 @@ public final class Connections {
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     private final TrustPolicies policies;
-    private final ToIntFunction<NamespaceName> maxConnections;
+    private final NamespaceQuotas quotas;
     private final ClientTrustManager trust;
     private final TokenCache tokens;
     private final IdentityListener listener;
     private final Freshness freshness;
     private final Clock clock;
     private final Map<NamespaceName, Set<Connection>> open = new ConcurrentHashMap<>();
+    /** The connections that count against the budget. */
+    private final Set<Connection> admitted = ConcurrentHashMap.newKeySet();
+
     /** The open connections of each caller, oldest first. Most callers have a single connection. */
     private final Map<Caller, List<Connection>> byCaller = new ConcurrentHashMap<>();
 
     private volatile BiConsumer<Caller, CredentialUse> onClosed = (caller, use) -> {};
 
     /**
-     * @param maxConnections provides the connection limit of each namespace
      * @param listener notified when a connection is refused or closed by the gateway
      * @param freshness reports whether this gateway may have missed a revocation
      * @param clock used to detect certificates and tokens that expire while a connection is open
      */
     public Connections(
             TrustPolicies policies,
-            ToIntFunction<NamespaceName> maxConnections,
+            NamespaceQuotas quotas,
             ClientTrustManager trust,
             TokenCache tokens,
             IdentityListener listener,
             Freshness freshness,
             Clock clock) {
         this.policies = policies;
-        this.maxConnections = maxConnections;
+        this.quotas = quotas;
         this.trust = trust;
         this.tokens = tokens;
         this.listener = listener;
@@ -93,18 +95,23 @@ public final class Connections {
     }
 
     /**
-     * Registers a connection. If the namespace now exceeds its connection quota, all calls on the new connection are
+     * Registers a connection. If the namespace now exceeds its quota or budget, all calls on the new connection are
      * refused. To give the client time to receive the refusal, the next sweep (periodic check) leaves the connection
      * open, and the following sweep closes it.
      */
     void opened(Connection connection) {
         byCaller.merge(connection.caller(), List.of(connection), Connections::concat);
         NamespaceName namespace = connection.caller().namespace();
-        int limit = maxConnections.applyAsInt(namespace);
-        if (add(namespace, connection) > limit) {
-            RefusedException full = Refusal.TOO_MANY_CONNECTIONS
-                    .because("this namespace has too many open connections (expected: at most " + limit + ")")
-                    .retryAfter(RETRY_WHEN_FULL);
+        int limit = quotas.of(namespace).connections();
+        try {
+            if (add(namespace, connection) > limit) {
+                throw Refusal.TOO_MANY_CONNECTIONS
+                        .because("this namespace has too many open connections (expected: at most " + limit + ")")
+                        .retryAfter(RETRY_WHEN_FULL);
+            }
+            quotas.budget().of(namespace).openConnection();
+            admitted.add(connection);
+        } catch (RefusedException full) {
             connection.refuse(full);
             listener.disconnected(connection.identity(), full);
         }
@@ -133,6 +140,9 @@ public final class Connections {
     void closed(Connection connection) {
         connection.credentialUse().ifPresent(use -> onClosed.accept(connection.caller(), use));
         NamespaceName namespace = connection.caller().namespace();
+        if (admitted.remove(connection)) {
+            quotas.budget().of(namespace).closeConnection();
+        }
         Set<Connection> sameNamespace = open.get(namespace);
         if (sameNamespace != null && sameNamespace.remove(connection)) {
             byCaller.computeIfPresent(connection.caller(), (caller, all) -> without(connection, all));

@@ -22,8 +22,8 @@ public final class SignatureProviders {
 
     private SignatureProviders() {}
 
-    /** Returns the provider for token signatures, or empty to use the JDK's default. */
-    public static Optional<Provider> forTokens() {
+    /** Returns Conscrypt, or empty if it is unavailable. The first call makes it the JVM's default for signatures. */
+    public static Optional<Provider> conscrypt() {
         return Optional.ofNullable(CONSCRYPT);
     }
 
@@ -42,7 +42,7 @@ public final class SignatureProviders {
             Conscrypt.checkAvailability();
             Provider provider =
                     Conscrypt.newProviderBuilder().provideTrustManager(false).build();
-            Security.addProvider(new CertificateSignatureProvider(provider));
+            Security.insertProviderAt(new CertificateSignatureProvider(provider), 1);
             return provider;
         } catch (LinkageError | RuntimeException e) {
             log.warn("Conscrypt is unavailable; using the JDK's slower signature verification: {}", e.toString());
@@ -51,9 +51,9 @@ public final class SignatureProviders {
     }
 
     /**
-     * A provider that exposes only six of Conscrypt's signature algorithms. The JDK's PKIX validator looks up a
-     * provider by name, which requires registering the provider for the whole process. This wrapper is registered
-     * instead of Conscrypt so that unrelated code does not start using Conscrypt for other algorithms.
+     * A provider that exposes only six of Conscrypt's signature algorithms. It comes first in the JVM, so that
+     * it also signs tokens, certificates and HTTPS handshakes. Conscrypt itself is not registered, because its TLS
+     * engine keeps the native memory of an abandoned handshake until a garbage collection.
      */
     private static final class CertificateSignatureProvider extends Provider {
         private static final long serialVersionUID = 1;
@@ -72,7 +72,7 @@ public final class SignatureProviders {
                 "SHA512withRSA");
 
         CertificateSignatureProvider(Provider conscrypt) {
-            super(NAME, "1", "Certificate signature verification backed by Conscrypt");
+            super(NAME, "1", "Signatures backed by Conscrypt");
             for (String algorithm : ALGORITHMS) {
                 put(
                         "Signature." + algorithm,

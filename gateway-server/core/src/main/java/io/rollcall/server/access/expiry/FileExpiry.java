@@ -11,14 +11,15 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.reload.FileWatch;
 import io.rollcall.server.base.reload.Reloadable;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class FileExpiry implements Reloadable {
     private static final Logger log = LoggerFactory.getLogger(FileExpiry.class);
 
+    /** The CAs of managed namespaces last ten years, so they need frequent checks only while a warning may end. */
+    private static final Duration MANAGED_INTERVAL = Duration.ofHours(1);
+
     private final GatewayConfig config;
     private final TrustPolicies policies;
     private final Supplier<List<CertificateInfo>> serverChain;
@@ -42,8 +46,10 @@ public final class FileExpiry implements Reloadable {
     private final Alarms alarms;
     private final Clock clock;
     private final Map<Setting<?>, List<CertificateInfo>> lastRead = new HashMap<>();
+    private final Map<Setting<?>, Optional<String>> readVersions = new HashMap<>();
     private final List<CertificateInfo> oidcAuthorities;
     private Optional<Path> consoleCertificate;
+    private Instant managedCheckedAt;
     private Set<Optional<NamespaceName>> warned = Set.of();
     private volatile List<ExpiringFile> current = List.of();
 
@@ -61,6 +67,7 @@ public final class FileExpiry implements Reloadable {
         this.peerFiles = peerFiles;
         this.alarms = alarms;
         this.clock = clock;
+        this.managedCheckedAt = clock.instant();
         this.consoleCertificate = config.get(Setting.CONSOLE_CERTIFICATE);
         this.oidcAuthorities = read(Setting.OIDC_CA); // The console reads this file only at startup.
         checkExpiry();
@@ -68,7 +75,8 @@ public final class FileExpiry implements Reloadable {
 
     /** Returns the files as of the latest check. */
     public List<ExpiringFile> current() {
-        return current;
+        return Stream.concat(current.stream(), policies.managed().flatMap(FileExpiry::filesOf))
+                .toList();
     }
 
     /** Changes to the other paths that this class reads require a restart. */
@@ -89,10 +97,7 @@ public final class FileExpiry implements Reloadable {
                         ExpiringFile.ofChain(Setting.ETCD_CERTIFICATE, read(Setting.ETCD_CERTIFICATE)),
                         ExpiringFile.ofBundle(Optional.empty(), Setting.ETCD_CA.name(), read(Setting.ETCD_CA)),
                         ExpiringFile.ofBundle(Optional.empty(), Setting.OIDC_CA.name(), oidcAuthorities),
-                        policies.served().stream()
-                                .map(policies::find)
-                                .filter(Objects::nonNull)
-                                .flatMap(FileExpiry::filesOf))
+                        policies.external().flatMap(FileExpiry::filesOf))
                 .flatMap(files -> files)
                 .toList();
         Instant now = clock.instant();
@@ -115,6 +120,11 @@ public final class FileExpiry implements Reloadable {
 
     /** Returns the previous content if the file is unusable, which the feature that needs the file reports. */
     private List<CertificateInfo> read(Setting<?> setting, Optional<Path> path) {
+        // Parsing the files every second would be the largest part of an idle gateway's work.
+        Optional<String> version = path.map(file -> file + FileWatch.attributes(file));
+        if (version.equals(readVersions.get(setting))) {
+            return lastRead.getOrDefault(setting, List.of());
+        }
         try {
             lastRead.put(
                     setting,
@@ -123,6 +133,7 @@ public final class FileExpiry implements Reloadable {
                             .distinct()
                             .map(CertificateInfo::of)
                             .toList());
+            readVersions.put(setting, version);
         } catch (IllegalArgumentException e) {
             log.debug("cannot check when {} expires: {}", setting.name(), e.getMessage());
         }
@@ -143,7 +154,13 @@ public final class FileExpiry implements Reloadable {
     }
 
     private void warn(Instant now) {
-        Map<Optional<NamespaceName>, List<ExpiringFile>> due = current.stream()
+        boolean includesManaged = warned.stream().anyMatch(Optional::isPresent)
+                || Duration.between(managedCheckedAt, now).abs().compareTo(MANAGED_INTERVAL) >= 0;
+        if (includesManaged) {
+            managedCheckedAt = now;
+        }
+        List<ExpiringFile> checked = includesManaged ? current() : current;
+        Map<Optional<NamespaceName>, List<ExpiringFile>> due = checked.stream()
                 .filter(file -> file.lifetime().isRenewalOverdue(now))
                 .filter(file -> !file.lifetime().hasEnded(now) || !hasAlarmWhenExpired(file))
                 .collect(Collectors.groupingBy(ExpiringFile::namespace));

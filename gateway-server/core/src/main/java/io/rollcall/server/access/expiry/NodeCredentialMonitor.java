@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -32,6 +33,9 @@ public final class NodeCredentialMonitor implements RegistryListener {
     private final Clock clock;
     private final Ticker ticker;
     private final Map<NamespaceName, Monitored> namespaces = new ConcurrentHashMap<>();
+
+    /** The namespaces that have had nodes since the start. The others need no periodic work. */
+    private final Set<NamespaceName> occupied = ConcurrentHashMap.newKeySet();
 
     private record Monitored(NamespaceCredentials credentials, CredentialWarnings warnings) {}
 
@@ -67,16 +71,21 @@ public final class NodeCredentialMonitor implements RegistryListener {
                 new Monitored(
                         new NamespaceCredentials(namespace, state, connections, refusals),
                         new CredentialWarnings(namespace, alarms, ticker.read())));
+        if (!state.nodes().isEmpty()) {
+            occupied.add(namespace);
+        }
     }
 
     @Override
     public void end(NamespaceName namespace) {
+        occupied.remove(namespace);
         Optional.ofNullable(namespaces.remove(namespace)).ifPresent(ended -> ended.warnings.clearAlarm());
     }
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         find(namespace).ifPresent(found -> {
+            occupied.add(namespace);
             for (Lockout lockout : found.credentials.committed(after, entries, clock.instant())) {
                 audit.accept(lockout);
                 found.warnings.add(lockout);
@@ -86,14 +95,14 @@ public final class NodeCredentialMonitor implements RegistryListener {
 
     /** Updates the log and the alarms. Call this method every second, from one thread. */
     public void report() {
-        namespaces.forEach((namespace, monitored) -> {
+        occupied.forEach(namespace -> find(namespace).ifPresent(monitored -> {
             Instant now = clock.instant();
             monitored.credentials.forgetIdleConnections(now);
             monitored.warnings.report(() -> monitored.credentials.expiries(now), ticker.read());
             if (!namespaces.containsKey(namespace)) {
                 monitored.warnings.clearAlarm(); // The namespace was removed while its alarm was being raised.
             }
-        });
+        }));
     }
 
     /** Returns empty if the node is active, or if its credentials do not explain its missing heartbeats. */

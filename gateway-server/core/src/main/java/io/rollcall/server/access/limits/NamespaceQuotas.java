@@ -19,8 +19,16 @@ public final class NamespaceQuotas {
     private final Map<NamespaceName, Settings> effective = new ConcurrentHashMap<>();
     private final Map<NamespaceName, Quotas> typed = new ConcurrentHashMap<>();
 
-    public NamespaceQuotas(Map<NamespaceName, Settings> configured) {
+    private final GatewayBudget budget;
+
+    public NamespaceQuotas(Map<NamespaceName, Settings> configured, GatewayBudget budget) {
+        this.budget = budget;
         replace(configured);
+    }
+
+    /** Returns the limit on what all namespaces use together. */
+    public GatewayBudget budget() {
+        return budget;
     }
 
     /**
@@ -63,11 +71,6 @@ public final class NamespaceQuotas {
     /** Returns the namespace's bootstrap policy. */
     public BootstrapPolicy bootstrapPolicy(NamespaceName namespace) {
         return BootstrapPolicy.fromWireName(effective(namespace).get(Setting.BOOTSTRAP_POLICY));
-    }
-
-    /** Returns the namespace's effective limit on open connections. */
-    public int maxConnections(NamespaceName namespace) {
-        return of(namespace).connections();
     }
 
     private static <T> T require(@Nullable T found, NamespaceName namespace) {

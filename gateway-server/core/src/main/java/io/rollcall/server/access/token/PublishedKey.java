@@ -177,7 +177,7 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
     }
 
     private TokenKey key(JWK key, JWSAlgorithm algorithm, JWSVerifier verifier) throws JOSEException {
-        SignatureProviders.forTokens().ifPresent(verifier.getJCAContext()::setProvider);
+        SignatureProviders.conscrypt().ifPresent(verifier.getJCAContext()::setProvider);
         return new TokenKey(kid(), algorithm, key.computeThumbprint().toString(), verifier);
     }
 

@@ -47,20 +47,19 @@ public final class DirectMemory {
     private DirectMemory() {}
 
     /**
-     * Limits Netty to three quarters of the direct memory, unless JVM options specify otherwise. Must be called before
+     * Limits Netty's direct memory, unless JVM options specify otherwise. Must be called before
      * any Netty class is used.
      *
-     * @param budget a further limit in bytes, which applies unless {@code -XX:MaxDirectMemorySize} is set
+     * @param budget the limit in bytes. If {@code -XX:MaxDirectMemorySize} is set, three quarters of it apply instead
      */
     public static void limit(long budget) {
         if (System.getProperty(REFLECTION_PROPERTY) == null) {
             System.setProperty(REFLECTION_PROPERTY, "true");
         }
         if (System.getProperty(NETTY_LIMIT_PROPERTY) == null) {
-            // By default, the JVM allows as much direct memory as heap.
             long limit = JvmMemory.configuredDirectMemory()
                     .map(bytes -> bytes / 4 * NETWORK_QUARTERS)
-                    .orElse(Math.min(budget, Runtime.getRuntime().maxMemory() / 4 * NETWORK_QUARTERS));
+                    .orElse(budget);
             System.setProperty(NETTY_LIMIT_PROPERTY, Long.toString(limit));
         }
     }

@@ -8,12 +8,15 @@ import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrustPolicies {
     private final BiPredicate<Caller, String> isBlocked;
     private final Map<NamespaceName, TrustPolicy> active = new ConcurrentHashMap<>();
+    private final Set<NamespaceName> external = new ConcurrentSkipListSet<>();
     private final AtomicLong generations = new AtomicLong();
     private volatile Runnable onChange = () -> {};
     private volatile Consumer<NamespaceName> onServed = namespace -> {};
@@ -74,6 +78,9 @@ public final class TrustPolicies {
      */
     public synchronized void put(TrustPolicy loaded) {
         onServed.accept(loaded.namespace());
+        if (!loaded.isManaged()) {
+            external.add(loaded.namespace());
+        }
         active.put(loaded.namespace(), loaded.withGeneration(generations.incrementAndGet()));
         onChange.run();
     }
@@ -122,6 +129,7 @@ public final class TrustPolicies {
     /** Stops serving a namespace. */
     synchronized void remove(NamespaceName namespace) {
         active.remove(namespace);
+        external.remove(namespace);
         onDropped.accept(namespace);
         onChange.run();
     }
@@ -134,6 +142,19 @@ public final class TrustPolicies {
     /** Returns the namespaces that have an active trust policy, sorted by name. */
     public SortedSet<NamespaceName> served() {
         return new TreeSet<>(active.keySet());
+    }
+
+    boolean isEmpty() {
+        return active.isEmpty();
+    }
+
+    /** Returns the policies of the namespaces that have their own CA, without visiting the managed ones. */
+    public Stream<TrustPolicy> external() {
+        return external.stream().flatMap(name -> Stream.ofNullable(find(name)));
+    }
+
+    public Stream<TrustPolicy> managed() {
+        return active.values().stream().filter(TrustPolicy::isManaged);
     }
 
     /**

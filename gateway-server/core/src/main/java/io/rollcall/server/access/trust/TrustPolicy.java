@@ -9,6 +9,7 @@ import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.RequiredCredentials;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The rules for authenticating the callers of one namespace: its trust anchors, CRLs and token verifier. The policy is
@@ -22,7 +23,7 @@ import java.util.Optional;
 public record TrustPolicy(
         NamespaceName namespace,
         String trustDomain,
-        TrustMaterial material,
+        Supplier<TrustMaterial> materialSource,
         TokenVerifier tokens,
         boolean allowsDiscoveryWithoutToken,
         Optional<EnrolledKeys> enrolledKeys,
@@ -40,16 +41,21 @@ public record TrustPolicy(
         return new TrustPolicy(
                 namespace.name(),
                 config.trustDomain(),
-                material,
+                () -> material,
                 tokens,
                 namespace.allowsCertificateOnlyDiscovery(),
                 Optional.empty(),
                 0);
     }
 
+    /** Returns the same instance at each call. */
+    public TrustMaterial material() {
+        return materialSource.get();
+    }
+
     TrustPolicy withGeneration(long generation) {
         return new TrustPolicy(
-                namespace, trustDomain, material, tokens, allowsDiscoveryWithoutToken, enrolledKeys, generation);
+                namespace, trustDomain, materialSource, tokens, allowsDiscoveryWithoutToken, enrolledKeys, generation);
     }
 
     /** Returns whether the gateway issues the namespace's credentials. */

@@ -174,14 +174,10 @@ public final class TrustPolicyLoader {
      * @param configured the namespaces in the configuration file
      */
     public synchronized void updateAlarms(Set<NamespaceName> configured) {
-        for (NamespaceName name : policies.served()) {
-            TrustPolicy policy = policies.find(name);
-            if (policy != null && !policy.isManaged()) {
-                new TrustAlarms(alarms, Optional.of(name)).update(policy.material(), clock.instant());
-            }
-        }
+        policies.external().forEach(policy -> new TrustAlarms(alarms, Optional.of(policy.namespace()))
+                .update(policy.material(), clock.instant()));
         alarms.raiseIf(
-                policies.served().isEmpty(),
+                policies.isEmpty(),
                 AlarmType.NO_NAMESPACE_SERVED,
                 "no namespace is served",
                 "all nodes are refused",

@@ -1,7 +1,7 @@
 package io.rollcall.server.api.health;
 
 import io.netty.util.internal.PlatformDependent;
-import io.rollcall.server.access.limits.MemoryEstimate;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.transport.DirectMemory;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
@@ -19,23 +19,15 @@ public final class StartupChecks {
     private StartupChecks() {}
 
     /**
-     * Fits the network buffers into the memory that the configuration leaves free, and returns the warnings for this
+     * Limits the network buffers to what the memory budget needs, and returns the warnings for this
      * process. Must be called before any Netty class is used.
      *
      * @param isHangUpIgnored whether the process was started with SIGHUP ignored
      */
     public static List<String> applyLimits(GatewayConfig config, boolean isHangUpIgnored) {
         JvmMemory memory = JvmMemory.current();
-        DirectMemory.limit(MemoryEstimate.of(config, 0).directBudget(memory));
+        DirectMemory.limit(GatewayBudget.directMemoryFor(memory.heap()));
         return warnings(config, isHangUpIgnored, OpenFiles.limit(), memory, PlatformDependent.maxDirectMemory());
-    }
-
-    /** Repeats the memory check with the managed namespaces, which are known only once the store is open. */
-    public static List<String> checkMemory(GatewayConfig config, int managed) {
-        return managed == 0
-                ? List.of()
-                : MemoryEstimate.of(config, managed)
-                        .shortages(JvmMemory.current(), PlatformDependent.maxDirectMemory());
     }
 
     private static List<String> warnings(
@@ -54,7 +46,13 @@ public final class StartupChecks {
                     + ", so some connections will not be accepted; raise the hard limit to " + needed
                     + " (ulimit -Hn, LimitNOFILE), or " + lowerConnectionsHint(maxOpenFiles));
         }
-        warnings.addAll(MemoryEstimate.of(config, 0).shortages(memory, direct));
+        if (memory.heap() > memory.total() / 4 * 3) {
+            warnings.add("the heap of " + (memory.heap() >> 20) + " MiB leaves too little of " + (memory.total() >> 20)
+                    + " MiB for network buffers and TLS, so the kernel may kill the gateway; lower -Xmx to two thirds");
+        }
+        if (direct < GatewayBudget.directMemoryFor(memory.heap())) {
+            warnings.add("one tenant's unread replies can fill the direct memory; remove -XX:MaxDirectMemorySize");
+        }
         config.secretFiles().forEach(file -> OwnerOnly.permissionWarning(file).ifPresent(warnings::add));
         return warnings;
     }

@@ -19,6 +19,7 @@ import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.expiry.FileExpiry;
 import io.rollcall.server.access.expiry.NodeCredentialMonitor;
+import io.rollcall.server.access.limits.SharedCapacity;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.transport.DirectMemory;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -208,6 +209,17 @@ public final class GatewayMetrics implements AutoCloseable {
     public void addClusterMetrics(Cluster cluster, Forwarding forwarding) {
         cluster.statistics().ifPresent(statistics -> ClusterMetrics.register(meters, statistics, registry.freshness()));
         forwarding.statistics().ifPresent(statistics -> ClusterMetrics.register(meters, statistics));
+    }
+
+    public void addBudgetMetrics(SharedCapacity memory) {
+        Gauge.builder("rollcall.memory.budget", memory::capacity)
+                .description("Memory that the gateway divides among its namespaces, in bytes.")
+                .baseUnit("bytes")
+                .register(meters);
+        Gauge.builder("rollcall.memory.claimed", memory::claimed)
+                .description("The part of the memory budget that is guaranteed to namespaces or borrowed, in bytes.")
+                .baseUnit("bytes")
+                .register(meters);
     }
 
     /** Adds the metrics for the expiry of the gateway's files and of the nodes' credentials. */

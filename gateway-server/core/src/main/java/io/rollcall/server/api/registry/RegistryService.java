@@ -18,6 +18,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LostBranchDetector;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
@@ -138,9 +139,13 @@ public final class RegistryService {
                         request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace),
                         request.getHasDisk()),
                 RegisterNode.Registration::isIncarnationOnly);
-        CompletableFuture<Renewed> registered = registry.of(namespace)
-                .submit(CurrentCall.identity(), command)
+        NamespaceRegistry served = registry.of(namespace);
+        Runnable release = quotas.budget()
+                .of(namespace)
+                .reserveRegistration(details, served.state().live(id));
+        CompletableFuture<Renewed> registered = served.submit(CurrentCall.identity(), command)
                 .whenComplete((registration, failure) -> {
+                    release.run();
                     if (failure instanceof RefusedException e && e.refusal() == Refusal.EPOCH_UNKNOWN) {
                         lostBranches.reportUnknownEpoch(namespace, memberOfEpoch, caller);
                     }

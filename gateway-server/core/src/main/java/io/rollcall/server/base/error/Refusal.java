@@ -144,6 +144,11 @@ public enum Refusal {
      * the returned delay.
      */
     RATE_EXCEEDED(Code.RESOURCE_EXHAUSTED),
+    /**
+     * The namespace has used its share of the gateway's memory, and none is left to borrow. Retry after the returned
+     * delay, or ask the administrator to give the gateway more memory.
+     */
+    MEMORY_BUDGET_EXHAUSTED(Code.RESOURCE_EXHAUSTED),
     /** The gateway has no off-heap memory left for this call. Retry after the returned delay. */
     OUT_OF_MEMORY(Code.RESOURCE_EXHAUSTED),
     /**

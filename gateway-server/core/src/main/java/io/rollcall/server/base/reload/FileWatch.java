@@ -125,7 +125,8 @@ public final class FileWatch {
         return new FileState(attributes(file), content(file), 1);
     }
 
-    private static String attributes(Path file) {
+    /** Returns a text that changes when the file does, without reading the file. */
+    public static String attributes(Path file) {
         try {
             BasicFileAttributes stat = Files.readAttributes(file, BasicFileAttributes.class);
             return stat.lastModifiedTime() + "/" + stat.size() + "/" + stat.fileKey() + "/" + ctime(file);

@@ -12,16 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param total the memory limit of the container, or the machine's memory if there is no such limit
  * @param heap the maximum heap size ({@code -Xmx})
- * @param usableHeap the part of the heap that can hold objects. The serial collector keeps one thirtieth empty.
  */
-public record JvmMemory(long total, long heap, long usableHeap) {
+public record JvmMemory(long total, long heap) {
     /** Returns the limits of this JVM. Like the JVM itself, this method lets {@code -XX:MaxRAM} replace the total. */
     public static JvmMemory current() {
         long usableHeap = Runtime.getRuntime().maxMemory();
         long detected =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         return new JvmMemory(
-                option("MaxRAM").orElse(detected), option("MaxHeapSize").orElse(usableHeap), usableHeap);
+                option("MaxRAM").orElse(detected), option("MaxHeapSize").orElse(usableHeap));
     }
 
     /** Returns the value of {@code -XX:MaxDirectMemorySize}, or empty if that option is not set. */

@@ -136,6 +136,9 @@ public final class LeaseSweeper implements AutoCloseable {
         boolean isGatewayLost = !currentGateways.containsAll(previousGateways);
         previousGateways = currentGateways;
         for (NamespaceRegistry namespace : registry.all()) {
+            if (namespace.state().revision() == 0 && !hasBacklog && !isGatewayLost) {
+                continue; // No node has ever registered.
+            }
             NamespaceSweep sweep = sweepOf(namespace);
             if (hasBacklog) {
                 sweep.recordHandshakeBacklog();

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.RetainedHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -74,9 +75,12 @@ public final class Feed implements RegistryListener, AutoCloseable {
                         state,
                         entries,
                         maxEntries,
-                        maxBytes,
+                        current -> Math.min(maxBytes, RetainedHistory.maxBytes(histories.size(), current)),
                         () -> maxWatchers.applyAsInt(namespace),
                         pool));
+        if (Integer.bitCount(histories.size() - 1) == 1) {
+            histories.values().forEach(History::trim);
+        }
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +49,7 @@ final class History {
     private final Executor pool;
     private final IntSupplier maxWatchers;
     private final @Nullable LogEntry[] ring;
-    private final long maxBytes;
+    private final ToLongFunction<NamespaceState> maxBytes;
     private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
 
@@ -67,7 +68,7 @@ final class History {
             NamespaceState state,
             List<LogEntry> entries,
             int capacity,
-            long maxBytes,
+            ToLongFunction<NamespaceState> maxBytes,
             IntSupplier maxWatchers,
             Executor pool) {
         this.namespace = namespace;
@@ -76,6 +77,7 @@ final class History {
         this.ring = new LogEntry[capacity];
         this.maxBytes = maxBytes;
         entries.forEach(this::retain);
+        trim();
         this.maxWatchers = maxWatchers;
         this.pool = pool;
     }
@@ -99,6 +101,7 @@ final class History {
                 compactTo(after.revision());
             }
             state = after;
+            trim();
         }
         scheduleWakeAll();
     }
@@ -110,7 +113,6 @@ final class History {
         }
     }
 
-    /** Returns the executor that sends messages. */
     NamespaceName namespace() {
         return namespace;
     }
@@ -123,7 +125,12 @@ final class History {
         compactTo(entry.revision() - ring.length);
         ring[slot(entry.revision())] = entry;
         bytes += entry.estimatedBytes();
-        while (bytes > maxBytes) {
+    }
+
+    /** Drops the oldest changes until the others fit. */
+    synchronized void trim() {
+        long limit = maxBytes.applyAsLong(state);
+        while (bytes > limit && compactedRevision < state.revision()) {
             compactTo(compactedRevision + 1);
         }
     }

@@ -60,6 +60,10 @@ final class AuditRetention {
     private Instant measuredAt = Instant.EPOCH;
     private double overhead = 1;
     private Set<Subject> raised = Set.of();
+
+    /** The last record's id when the log was far below its limit. Until that changes, no chain needs to be read. */
+    private long settledId = -1;
+
     private volatile boolean isStopped;
 
     AuditRetention(
@@ -89,9 +93,14 @@ final class AuditRetention {
             deleteExpired();
             expiredAt = clock.instant();
         }
+        long lastId = reader.lastId();
+        if (lastId == settledId) {
+            return;
+        }
         Collection<Chain> chains = reader.chains().values();
         long budget = budget(totalBytes(chains));
         updateAlarms(totalBytes(chains) > budget * ALARM_THRESHOLD ? overShare(chains, budget) : List.of());
+        settledId = totalBytes(chains) * MAX_OVERHEAD > settings.maxBytes() ? -1 : lastId;
         if (totalBytes(chains) > budget) {
             shrinkTo(budget - Math.min(budget / 20, MAX_HEADROOM_BYTES));
         }

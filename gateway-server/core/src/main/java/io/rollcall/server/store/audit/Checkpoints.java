@@ -9,11 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +99,8 @@ final class Checkpoints {
      */
     private Map<String, String> checkHeads() throws IOException {
         Map<String, Chain> chains = reader.chains();
-        List<Map.Entry<String, ChainHead>> expected = new ArrayList<>(List.of(Map.entry(Chain.CHECKPOINTS, head)));
+        // A set, because an idle chain's head is the same as in the checkpoint.
+        Set<Map.Entry<String, ChainHead>> expected = new LinkedHashSet<>(List.of(Map.entry(Chain.CHECKPOINTS, head)));
         Optional<AuditRecord> checkpoint = reader.find(Chain.CHECKPOINTS, head);
         if (checkpoint.isPresent()) {
             expected.addAll(checkpoint.get().checkpointHeads().entrySet());

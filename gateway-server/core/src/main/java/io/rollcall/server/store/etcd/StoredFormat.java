@@ -27,9 +27,9 @@ public final class StoredFormat {
     private static final Logger log = LoggerFactory.getLogger(StoredFormat.class);
 
     /** The oldest format that this version can read. Unreleased builds used the lower numbers. */
-    public static final int FIRST = 9;
+    public static final int FIRST = 10;
 
-    private static final int NEWEST = 9;
+    private static final int NEWEST = 10;
 
     private final Etcd etcd;
     private final ByteString key;

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class Schema {
     /** The first version of every database. Unreleased builds used the lower numbers. */
-    static final int FIRST_VERSION = 13;
+    static final int FIRST_VERSION = 14;
 
     private static final List<String> STORE_TABLES = List.of(
             "CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT",

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.registry.RetainedHistory;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.Row.NamespaceBody;
@@ -50,6 +51,7 @@ final class SqliteReader {
 
     /** @throws IOException if the store has damage that cannot be attributed to a namespace */
     Namespaces readEach() throws SQLException, IOException {
+        int count = (int) Queries.number(connection, "SELECT count(*) FROM namespace");
         Namespaces namespaces = new Namespaces(new HashMap<>(), new HashMap<>());
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT number, name, body, checksum FROM namespace")) {
@@ -59,7 +61,7 @@ final class SqliteReader {
                 NamespaceBody body = null;
                 try {
                     body = Row.NAMESPACE.read(name, number, row.getBytes(3), row.getLong(4));
-                    namespaces.intact().put(new NamespaceName(name), read(number, name, body));
+                    namespaces.intact().put(new NamespaceName(name), read(number, name, body, count));
                 } catch (IOException e) {
                     if (body == null && !isNameIntact(number, name)) {
                         throw e; // The namespace with the original name would appear to be empty.
@@ -87,7 +89,8 @@ final class SqliteReader {
                 .contains(true);
     }
 
-    private StoredNamespace read(int number, String name, NamespaceBody body) throws SQLException, IOException {
+    private StoredNamespace read(int number, String name, NamespaceBody body, int namespaces)
+            throws SQLException, IOException {
         NodeMap nodes = nodes(number, name);
         List<LogEntry> history = history(number, name, nodes);
         List<Branches.Branch> branches = new ArrayList<>();
@@ -110,7 +113,7 @@ final class SqliteReader {
                 name,
                 history.isEmpty() || history.get(history.size() - 1).revision() == body.revision(),
                 "has a change log whose last entry is not at the namespace's current revision");
-        return new StoredNamespace(state, history);
+        return new StoredNamespace(state, RetainedHistory.trim(history, namespaces, state));
     }
 
     private NodeMap nodes(int number, String name) throws SQLException, IOException {

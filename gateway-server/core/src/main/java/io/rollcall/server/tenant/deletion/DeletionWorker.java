@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -50,7 +51,17 @@ final class DeletionWorker {
 
     /** @param records the records to remove, in this order */
     void start(List<NamespaceRecords> records) {
-        thread.scheduleWithFixedDelay(() -> poll(records), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        thread.execute(() -> pollWhilePending(records));
+    }
+
+    /** The last poll finds nothing, and clears the acknowledgments. The worker then sleeps until a deletion begins. */
+    private void pollWhilePending(List<NamespaceRecords> records) {
+        CompletableFuture<?> next = deletions.whenPending();
+        try {
+            poll(records);
+        } finally {
+            next.thenRun(() -> thread.schedule(() -> pollWhilePending(records), POLL_MILLIS, TimeUnit.MILLISECONDS));
+        }
     }
 
     private void poll(List<NamespaceRecords> records) {
@@ -108,6 +119,7 @@ final class DeletionWorker {
 
     /** The thread is not interrupted, because an interrupt would make a running disk flush fail. */
     void close() {
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.shutdown();
         deletions.stopWaiting();
     }

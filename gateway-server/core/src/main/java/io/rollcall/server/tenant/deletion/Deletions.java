@@ -52,6 +52,8 @@ final class Deletions {
      */
     private final Optional<Instant> restoredAt;
 
+    private CompletableFuture<?> begun = new CompletableFuture<>();
+
     /** @param at the time until which this gateway may have logged events of the deleted namespace */
     private record Ended(NamespaceDeletion deletion, Instant at) {}
 
@@ -101,6 +103,7 @@ final class Deletions {
         if ((last == null || !last.deletion().equals(deletion)) && !pending.containsKey(name)) {
             pending.put(name, new CompletableFuture<>());
             registry.beginDeletion(name);
+            begun.complete(null);
             audit.flushSummaries();
             onChange.accept(Optional.of(name));
         }
@@ -142,6 +145,14 @@ final class Deletions {
     /** Returns the names whose deletion has not ended at this gateway. */
     Set<NamespaceName> pending() {
         return Set.copyOf(pending.keySet());
+    }
+
+    /** Returns a future that completes when a deletion is pending. Only the worker may call this. */
+    synchronized CompletableFuture<?> whenPending() {
+        if (pending.isEmpty()) {
+            begun = new CompletableFuture<>();
+        }
+        return begun;
     }
 
     /** Returns the IDs of the pending deletions. This gateway serves none of their names until they are complete. */

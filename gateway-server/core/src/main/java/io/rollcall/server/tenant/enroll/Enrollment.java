@@ -112,12 +112,17 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             changed.accept(record.name());
             onNamespaceChange.run();
         };
-        Namespaces records = new Namespaces(store, onRecord, clock);
+        Namespaces records = new Namespaces(store, onRecord, quotas.budget(), clock);
         ManagedNamespaces namespaces =
                 new ManagedNamespaces(records, authorities, () -> config.get(Setting.TRUST_DOMAIN), random, clock);
         JoinTokens tokens = new JoinTokens(store, changed, random, clock);
         Identities identities = new Identities(
-                store, tokens, changed, name -> loader.policies().advanceGeneration(new NamespaceName(name)), clock);
+                store,
+                tokens,
+                quotas.budget(),
+                changed,
+                name -> loader.policies().advanceGeneration(new NamespaceName(name)),
+                clock);
         Instant restoredAt = RestoreRecord.find(store).map(RestoreRecord::time).orElse(Instant.MIN);
         state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities, restoredAt), store);
         uptime = authorities.isEmpty() ? Optional.empty() : Optional.of(new Uptime(store, identities, clock));
@@ -171,9 +176,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Starts to follow changes. Call this method once the registry and the ports are open. */
     public void start(int nodePort, int enrollPort, Watchdog watchdog) {
         issuing.ifPresent(parts -> parts.endpoint().listeningOn(nodePort, enrollPort));
-        applyChanges();
         onNamespaceChange = () -> updater.execute(this::applyChanges);
-        updater.scheduleWithFixedDelay(this::applyChanges, 1, 1, TimeUnit.SECONDS);
+        applyChanges();
+        updater.scheduleWithFixedDelay(served::updateUnsettled, 1, 1, TimeUnit.SECONDS);
         watchdog.watch(updater.heartbeat());
         writer.scheduleWithFixedDelay(this::flush, 1, 1, TimeUnit.SECONDS);
         writer.scheduleWithFixedDelay(this::maintain, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);

@@ -122,7 +122,7 @@ public record EnrollmentRequest(
         try {
             ECPublicKey key = jwk.toECPublicKey();
             ECDSAVerifier verifier = new ECDSAVerifier(key);
-            SignatureProviders.forTokens().ifPresent(verifier.getJCAContext()::setProvider);
+            SignatureProviders.conscrypt().ifPresent(verifier.getJCAContext()::setProvider);
             if (signed.verify(verifier)) {
                 return key;
             }

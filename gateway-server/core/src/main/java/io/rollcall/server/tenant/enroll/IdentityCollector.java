@@ -116,6 +116,10 @@ public final class IdentityCollector {
             throw Reason.NO_FREE_NODE_ID.because(namespace.name() + " has reached its limit of " + max + " enrolled"
                     + " identities; remove unused ones with 'rollcall node remove', or raise quota-nodes");
         }
+        if (!state.identities().hasRoom(namespace.ref())
+                && reclaim(namespace, name -> true).isEmpty()) {
+            throw Reason.TOO_MANY_REQUESTS.because(namespace.name() + " has used its share of the gateway's memory");
+        }
     }
 
     /** Forgets the matching identity that has been unused the longest, if there is one, and returns its name. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.namespace;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
 import io.rollcall.issuer.PemText;
 import io.rollcall.server.access.cert.TrustMaterial;
@@ -63,7 +64,12 @@ public final class ServedNamespaces {
     private final Clock clock;
     private final Map<String, Applied> applied = new ConcurrentHashMap<>();
     private final Set<String> failing = new HashSet<>();
-    private boolean isKeyCheckDue;
+    /** The namespaces that can change without a new record, because they are failing, deferred or rotating a CA. */
+    private final Set<NamespaceName> unsettled = new HashSet<>();
+
+    /** The managed namespaces whose CA this gateway's master key does not decrypt. */
+    private final Set<String> undecryptable = new TreeSet<>();
+
     private volatile Predicate<NamespaceName> isDeferred = name -> false;
 
     /**
@@ -109,8 +115,13 @@ public final class ServedNamespaces {
         Set<String> names = new TreeSet<>(Sets.union(applied.keySet(), failing));
         records.all().forEach(record -> names.add(record.name()));
         names.forEach(name -> update(new NamespaceName(name)));
-        if (isKeyCheckDue) {
-            isKeyCheckDue = false;
+        checkMasterKey(config.get());
+    }
+
+    /** Like {@link #update()}, if neither a record nor the configuration has changed. Call this every second. */
+    public synchronized void updateUnsettled() {
+        if (!unsettled.isEmpty()) {
+            List.copyOf(unsettled).forEach(this::update);
             checkMasterKey(config.get());
         }
     }
@@ -124,12 +135,17 @@ public final class ServedNamespaces {
                 && (record == null || !record.id().equals(before.namespace().id()))) {
             applied.remove(name.value());
             loader.drop(name);
-            isKeyCheckDue = true;
+            undecryptable.remove(name.value());
             log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
         }
+        unsettled.add(name);
         try {
             if (record != null && (applied.containsKey(name.value()) || !isDeferred.test(name))) {
                 apply(name, record);
+            }
+            Applied after = applied.get(name.value());
+            if (record == null || (after != null && after.trusted().size() <= 1)) {
+                unsettled.remove(name);
             }
             if (failing.remove(name.value())) {
                 alarms.clear(Subject.of(AlarmType.TRUST_POLICY, name));
@@ -155,7 +171,11 @@ public final class ServedNamespaces {
             log.atInfo().addKeyValue("namespace", name).log("{}: loaded the trust bundle, CRL and signing keys", name);
         }
         applied.put(name.value(), wanted);
-        isKeyCheckDue = true;
+        if (issued == null || state.namespaces().canIssue(issued)) {
+            undecryptable.remove(name.value());
+        } else {
+            undecryptable.add(name.value());
+        }
     }
 
     private void reportFailure(NamespaceName name, Exception failure) {
@@ -164,7 +184,7 @@ public final class ServedNamespaces {
             log.atError().addKeyValue("namespace", name).setCause(failure).log("Cannot use the record of {}", name);
         }
         if (state.namespaces().find(name.value()).isPresent()) {
-            state.damaged().report(name, "its CAs cannot be parsed");
+            state.damaged().report(name, "its record cannot be used");
         } else if (alarms.all().stream().map(Alarm::subject).noneMatch(subject::equals)) {
             // An alarm of the import is kept, because it names the file.
             AlarmText text = NamespaceImport.alarmText(loader.policies().serves(name));
@@ -174,45 +194,47 @@ public final class ServedNamespaces {
 
     private TrustPolicy policy(NamespaceName name, ManagedNamespace issued, Applied wanted) {
         IdentityConfig identity = wanted.config().identity();
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Authority authority : wanted.trusted()) {
-            try {
-                certificates.add(PemText.certificate(authority.certificate()));
-            } catch (GeneralSecurityException e) {
-                throw new IllegalArgumentException("the stored CA of " + name + " cannot be parsed", e);
-            }
-        }
-        String jwks = wanted.trusted().stream()
-                .map(Authority::tokenKey)
-                .collect(Collectors.joining(",", "{\"keys\":[", "]}"));
-        KeySource.Keys keys = KeySource.Keys.ofFile(
-                new KeySetReader(KeySetConfig.DEFAULT_RSA_ALGORITHM).parse("signing keys of " + name, jwks));
+        // Parsing would be most of the cost of a start with many namespaces, so it waits until the first use.
+        Supplier<KeySource.Keys> keys = Suppliers.memoize(() -> parseKeys(name, wanted.trusted()));
         TokenVerifier tokens = new TokenVerifier(
                 Optional.of(SigningKeys.issuer(identity, name.value())),
                 true,
                 identity.audience(),
                 IssuanceRules.MAX_CREDENTIAL_LIFETIME,
-                () -> keys);
+                keys::get);
         return new TrustPolicy(
                 name,
                 identity.trustDomain(),
-                TrustMaterial.ofManaged(name, certificates),
+                Suppliers.memoize(() -> parseCas(name, wanted.trusted())),
                 tokens,
                 issued.settings().certificateOnlyDiscovery(),
                 Optional.of(state.identities().keysOf(issued.ref())),
                 0);
     }
 
+    private static TrustMaterial parseCas(NamespaceName name, List<Authority> trusted) {
+        try {
+            List<X509Certificate> certificates = new ArrayList<>();
+            for (Authority authority : trusted) {
+                certificates.add(PemText.certificate(authority.certificate()));
+            }
+            return TrustMaterial.ofManaged(name, certificates);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the CA of " + name + " matches its checksum, but cannot be parsed", e);
+        }
+    }
+
+    private static KeySource.Keys parseKeys(NamespaceName name, List<Authority> trusted) {
+        String jwks = trusted.stream().map(Authority::tokenKey).collect(Collectors.joining(",", "{\"keys\":[", "]}"));
+        return KeySource.Keys.ofFile(
+                new KeySetReader(KeySetConfig.DEFAULT_RSA_ALGORITHM).parse("signing keys of " + name, jwks));
+    }
+
     private void checkMasterKey(GatewayConfig current) {
-        List<String> affected = state.namespaces().all().stream()
-                .filter(namespace -> !state.namespaces().canIssue(namespace))
-                .map(ManagedNamespace::name)
-                .sorted()
-                .toList();
-        String names = affected.stream().limit(5).collect(Collectors.joining(", "))
-                + (affected.size() > 5 ? " and others" : "");
+        String names = undecryptable.stream().limit(5).collect(Collectors.joining(", "))
+                + (undecryptable.size() > 5 ? " and others" : "");
         alarms.raiseIf(
-                !affected.isEmpty(),
+                !undecryptable.isEmpty(),
                 AlarmType.MASTER_KEY,
                 current.get(Setting.MASTER_KEY).isPresent()
                         ? "the master key does not decrypt the CAs of these managed namespaces: " + names

@@ -46,18 +46,17 @@ public final class Authorities {
                 .validity(now.minus(SigningKeys.MAX_CLOCK_SKEW), now.plus(CA_LIFETIME));
         Credential ca = CertificateAuthority.selfSigned(spec, clock).credential();
         ECPrivateKey tokenKey = (ECPrivateKey) Keys.generate().getPrivate();
-        return new Authority(
+        return Authority.of(
                 generation,
                 ca.certificatePem(),
                 new TokenSigner(tokenKey).publicKey().toJSONString(),
                 masterKey.encrypt(ca.keyPem().strip() + SEPARATOR + PemText.of(tokenKey), namespace.key(generation)),
-                signsFrom,
-                null);
+                signsFrom);
     }
 
-    /** Returns whether this gateway's master key decrypts the CA. */
-    public boolean canDecrypt(Ref namespace, Authority authority) {
-        return decrypt(namespace, authority).isPresent();
+    /** Returns whether the CA was encrypted with this gateway's master key. */
+    public boolean canDecrypt(Authority authority) {
+        return masterKey.isNamedIn(authority.encryptedKeys());
     }
 
     /** Returns the CA's signer, or empty if this gateway's master key does not decrypt the CA. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param encryptedKeys both private keys, as a JWE that only the master key decrypts (E5)
  * @param signsFrom the time from which the gateways issue credentials with this CA
  * @param retiresAt the time at which the gateways stop trusting this CA, or null if it has no successor
+ * @param checksum reveals damage to the certificate and the keys at a start, which does not parse them (D3)
  */
 public record Authority(
         int generation,
@@ -21,7 +22,8 @@ public record Authority(
         String tokenKey,
         String encryptedKeys,
         Instant signsFrom,
-        @Nullable Instant retiresAt) {
+        @Nullable Instant retiresAt,
+        int checksum) {
 
     /** Refuses a damaged record here, before it can keep the gateway from starting. */
     public Authority {
@@ -29,6 +31,15 @@ public record Authority(
         Objects.requireNonNull(tokenKey);
         Objects.requireNonNull(encryptedKeys);
         Objects.requireNonNull(signsFrom);
+        if (checksum != Objects.hash(certificate, tokenKey, encryptedKeys)) {
+            throw new IllegalArgumentException("the CA does not match its checksum");
+        }
+    }
+
+    public static Authority of(
+            int generation, String certificate, String tokenKey, String encryptedKeys, Instant signsFrom) {
+        int checksum = Objects.hash(certificate, tokenKey, encryptedKeys);
+        return new Authority(generation, certificate, tokenKey, encryptedKeys, signsFrom, null, checksum);
     }
 
     public boolean isRetired(Instant now) {
@@ -36,11 +47,11 @@ public record Authority(
     }
 
     Authority signingFrom(Instant time) {
-        return new Authority(generation, certificate, tokenKey, encryptedKeys, time, retiresAt);
+        return new Authority(generation, certificate, tokenKey, encryptedKeys, time, retiresAt, checksum);
     }
 
     public Authority retiringAt(Instant time) {
-        return new Authority(generation, certificate, tokenKey, encryptedKeys, signsFrom, time);
+        return new Authority(generation, certificate, tokenKey, encryptedKeys, signsFrom, time, checksum);
     }
 
     @Override

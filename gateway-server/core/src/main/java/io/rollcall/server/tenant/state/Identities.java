@@ -1,8 +1,13 @@
 package io.rollcall.server.tenant.state;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
 import io.rollcall.join.KeyFingerprint;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.trust.EnrolledKeys;
 import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -26,25 +31,51 @@ public final class Identities {
     private final StoredRecords<EnrolledIdentity> records;
     private final StoredRecords<EnrolledKey> keys;
     private final JoinTokens tokens;
+    private final GatewayBudget budget;
     private final Clock clock;
+
+    /** An index, so that the work for one namespace does not grow with the others. */
+    private final SetMultimap<Ref, IdentityName> names = Multimaps.synchronizedSetMultimap(HashMultimap.create());
 
     /**
      * @param onChange receives the namespace of each changed identity, and must not block
      * @param onAccessLost receives the namespace when a key that was accepted must now be refused, and must not block
      */
     public Identities(
-            RecordStore store, JoinTokens tokens, Consumer<String> onChange, Consumer<String> onAccessLost, Clock clock)
+            RecordStore store,
+            JoinTokens tokens,
+            GatewayBudget budget,
+            Consumer<String> onChange,
+            Consumer<String> onAccessLost,
+            Clock clock)
             throws IOException {
         this.tokens = tokens;
+        this.budget = budget;
         this.clock = clock;
         keys = new StoredRecords<>(store, Kind.ENROLLED_KEY, EnrolledKey.class);
         records = new StoredRecords<>(
                 store, Kind.ENROLLED_IDENTITY, EnrolledIdentity.class, (identity, before, after) -> {
+                    index(identity, after != null);
                     if (before != null && accepts(before, before.key()) && !accepts(after, before.key())) {
                         onAccessLost.accept(identity.namespace().name());
                     }
                     onChange.accept(identity.namespace().name());
                 });
+        synchronized (records) { // Delays the changes of other gateways.
+            records.all().forEach(identity -> index(identity, true));
+        }
+    }
+
+    private void index(EnrolledIdentity identity, boolean exists) {
+        Ref namespace = identity.namespace();
+        if (exists ? names.put(namespace, identity.name()) : names.remove(namespace, identity.name())) {
+            budget.of(new NamespaceName(namespace.name())).addIdentities(exists ? 1 : -1);
+        }
+    }
+
+    /** Returns whether the gateway's memory budget admits another identity. */
+    public boolean hasRoom(Ref namespace) {
+        return budget.of(new NamespaceName(namespace.name())).hasRoomForIdentity();
     }
 
     private static boolean accepts(@Nullable EnrolledIdentity identity, String key) {
@@ -106,8 +137,9 @@ public final class Identities {
 
     /** Returns a namespace's identities, in no particular order. */
     public Collection<EnrolledIdentity> all(Ref namespace) {
-        return records.matching(identity -> identity.namespace().equals(namespace))
-                .values();
+        return List.copyOf(names.get(namespace)).stream()
+                .flatMap(name -> find(namespace, name).stream())
+                .toList();
     }
 
     /**

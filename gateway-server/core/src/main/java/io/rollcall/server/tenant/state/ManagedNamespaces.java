@@ -81,7 +81,7 @@ public final class ManagedNamespaces {
     /** Returns whether this gateway's master key lets it issue the namespace's credentials. */
     public boolean canIssue(ManagedNamespace namespace) {
         return authorities
-                .filter(keys -> keys.canDecrypt(namespace.ref(), namespace.signing(clock.instant())))
+                .filter(keys -> keys.canDecrypt(namespace.signing(clock.instant())))
                 .isPresent();
     }
 
@@ -180,6 +180,9 @@ public final class ManagedNamespaces {
     /** Deletes the keys of retired CAs, and advances each rotation whose current step is complete. */
     void advanceRotations(BiPredicate<ManagedNamespace, Instant> isStepComplete) throws IOException {
         for (ManagedNamespace namespace : all()) {
+            if (namespace.authorities().size() == 1) {
+                continue;
+            }
             Instant now = clock.instant();
             List<Authority> trusted = namespace.trusted(now);
             if (trusted.size() < namespace.authorities().size()) {

@@ -9,6 +9,7 @@ import com.nimbusds.jose.JWEObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.DirectDecrypter;
 import com.nimbusds.jose.crypto.DirectEncrypter;
+import com.nimbusds.jose.util.Base64URL;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.SmallFile;
 import java.io.IOException;
@@ -67,6 +68,11 @@ public final class MasterKey {
             throw new IllegalStateException("every JDK supports AES-GCM", e);
         }
         return encrypted.serialize();
+    }
+
+    /** Returns whether the header names this key. That is much faster than a decryption, but authenticates nothing. */
+    boolean isNamedIn(String jwe) {
+        return new Base64URL(jwe.split("\\.", 2)[0]).decodeToString().contains('"' + id + '"');
     }
 
     /** Returns empty if another key has encrypted the text, or if it was modified or belongs to another owner. */

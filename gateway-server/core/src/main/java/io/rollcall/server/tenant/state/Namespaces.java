@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
@@ -35,14 +36,17 @@ public final class Namespaces {
 
     private final StoredRecords<NamespaceRecord> records;
     private final StoredRecords<Chunk> chunks;
+    private final GatewayBudget budget;
     private final Clock clock;
 
     record Chunk(String namespace, String content, Instant storedAt) {}
 
-    public Namespaces(RecordStore store, StoredRecords.Listener<NamespaceRecord> listener, Clock clock)
+    public Namespaces(
+            RecordStore store, StoredRecords.Listener<NamespaceRecord> listener, GatewayBudget budget, Clock clock)
             throws IOException {
         this.records = new StoredRecords<>(store, Kind.NAMESPACE, NamespaceRecord.class, listener);
         this.chunks = new StoredRecords<>(store, Kind.TRUST_CHUNK, Chunk.class);
+        this.budget = budget;
         this.clock = clock;
     }
 
@@ -61,14 +65,13 @@ public final class Namespaces {
         return records.all();
     }
 
-    /** Returns the number of namespaces that were created through the API. */
-    public int countCreated() {
-        return records.matching(record -> record.source() == Source.API).size();
-    }
-
     /** Gateways that create namespaces concurrently can exceed the limit slightly. */
     public void requireRoom() throws ChangeRefusedException {
-        if (countCreated() >= MAX_NAMESPACES) {
+        Optional<String> shortage = budget.findShortage(1);
+        if (shortage.isPresent()) {
+            throw new ChangeRefusedException(shortage.get());
+        }
+        if (records.matching(record -> record.source() == Source.API).size() >= MAX_NAMESPACES) {
             throw new ChangeRefusedException("there are already " + MAX_NAMESPACES + " namespaces, which is the limit");
         }
     }

@@ -14,6 +14,7 @@ import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
@@ -52,7 +53,7 @@ class AdmissionInterceptorTest {
             .with(Setting.QUOTA_READ_RATE, READ_RATE);
 
     private final TestTicker ticker = new TestTicker();
-    private final NamespaceQuotas quotas = new NamespaceQuotas(Map.of(ALPHA, QUOTAS));
+    private final NamespaceQuotas quotas = TestQuotas.of(Map.of(ALPHA, QUOTAS));
     private final Map<NamespaceName, NamespaceRuntime> runtimes = new ConcurrentHashMap<>();
     private final AdmissionInterceptor admission = new AdmissionInterceptor(
             new MethodTraffic(),

@@ -10,9 +10,11 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ class CountedStreamTest {
             .with(Setting.QUOTA_CALL_MEMORY, 1L << 20)
             .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES));
 
-    private final OpenCalls calls = new OpenCalls();
+    private final OpenCalls calls = new OpenCalls(TestQuotas.unlimitedBudget().of(new NamespaceName("alpha")));
 
     /** A fake transport that queues messages while the client is stalled. */
     private static final class Transport extends ServerCall<Object, Object> {

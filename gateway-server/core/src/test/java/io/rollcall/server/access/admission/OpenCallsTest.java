@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +25,7 @@ class OpenCallsTest {
             .with(Setting.QUOTA_CALL_MEMORY, (long) MAX_CALL_BYTES)
             .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES));
 
-    private final OpenCalls calls = new OpenCalls();
+    private final OpenCalls calls = new OpenCalls(TestQuotas.unlimitedBudget().of(new NamespaceName("alpha")));
 
     private static void assertRefused(Refusal reason, ThrowingCallable request) {
         assertThatThrownBy(request)
@@ -51,5 +54,41 @@ class OpenCallsTest {
         assertRefused(Refusal.REQUEST_BUFFER_FULL, () -> calls.reserveRequest(MAX_BUFFERED_BYTES, QUOTAS));
         assertThatCode(() -> calls.reserveRequest(MAX_BUFFERED_BYTES - 1, QUOTAS))
                 .doesNotThrowAnyException();
+    }
+
+    @Test
+    void i4_afterEachKindOfRefusal_theWholeBudgetIsReturned() {
+        GatewayBudget budget = new GatewayBudget(1 << 20, 1);
+        OpenCalls limited = new OpenCalls(budget.of(new NamespaceName("alpha")));
+        limited.begin(100, QUOTAS);
+        limited.addRetainedBytes(10, QUOTAS);
+        limited.reserveReply(20, QUOTAS);
+        limited.reserveRequest(30, QUOTAS);
+
+        assertRefused(Refusal.TOO_MUCH_CALL_MEMORY, () -> limited.begin(MAX_CALL_BYTES, QUOTAS));
+        assertRefused(Refusal.TOO_MUCH_CALL_MEMORY, () -> limited.addRetainedBytes(MAX_CALL_BYTES, QUOTAS));
+        assertRefused(Refusal.RESPONSE_BUFFER_FULL, () -> limited.reserveReply(MAX_BUFFERED_BYTES, QUOTAS));
+        assertRefused(Refusal.REQUEST_BUFFER_FULL, () -> limited.reserveRequest(MAX_BUFFERED_BYTES, QUOTAS));
+        limited.begin(0, QUOTAS);
+        assertRefused(Refusal.TOO_MANY_CALLS, () -> limited.begin(0, QUOTAS));
+
+        Quotas generous = Quotas.from(TestSettings.DEFAULTS);
+        int tooMuch = (int) budget.memory().capacity();
+        assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.begin(tooMuch, generous));
+        assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.addRetainedBytes(tooMuch, generous));
+        assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.reserveReply(tooMuch, generous));
+        assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.reserveRequest(tooMuch, generous));
+
+        limited.releaseRequest(30);
+        limited.releaseReply(20);
+        limited.addRetainedBytes(-10, QUOTAS);
+        limited.end(100);
+        limited.end(0);
+        assertThat(limited.usage()).isEqualTo(new OpenCalls.Usage(0, 0, 0));
+        assertThat(budget.memory().claimed()).isZero();
+
+        // A claim is never negative, so only a new call shows that nothing was released twice.
+        limited.begin(0, QUOTAS);
+        assertThat(budget.memory().claimed()).isEqualTo(OpenCalls.CALL_BYTES);
     }
 }

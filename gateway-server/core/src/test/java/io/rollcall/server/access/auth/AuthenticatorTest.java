@@ -15,6 +15,7 @@ import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicy;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -59,9 +60,8 @@ class AuthenticatorTest {
         policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
-        NamespaceQuotas quotas = new NamespaceQuotas(config.namespaceSettings());
-        connections = new Connections(
-                policies, quotas::maxConnections, trust, tokens, listener, freshness, Clock.systemUTC());
+        NamespaceQuotas quotas = TestQuotas.of(config.namespaceSettings());
+        connections = new Connections(policies, quotas, trust, tokens, listener, freshness, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, listener);
     }
 
@@ -215,7 +215,7 @@ class AuthenticatorTest {
                 new TrustPolicy(
                         current.namespace(),
                         current.trustDomain(),
-                        current.material(),
+                        current::material,
                         current.tokens(),
                         isAllowed,
                         current.enrolledKeys(),

@@ -15,6 +15,7 @@ import io.rollcall.server.access.trust.TestTrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -73,7 +74,13 @@ class ConnectionsTest {
         policies = TestTrustPolicies.of(config.identity(), clock);
         trust = new ClientTrustManager(policies, clock);
         connections = new Connections(
-                policies, namespace -> MAX_CONNECTIONS, trust, tokens, listener, Freshness.ALWAYS_CURRENT, clock);
+                policies,
+                TestQuotas.withConnections(policies.served(), MAX_CONNECTIONS),
+                trust,
+                tokens,
+                listener,
+                Freshness.ALWAYS_CURRENT,
+                clock);
     }
 
     private Connection open(X509Certificate certificate) throws Exception {

@@ -26,6 +26,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -89,8 +90,14 @@ class NodeCredentialMonitorTest {
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         TokenCache tokens = new TokenCache();
         RecordingIdentityListener listener = new RecordingIdentityListener();
-        connections =
-                new Connections(policies, namespace -> 100, trust, tokens, listener, Freshness.ALWAYS_CURRENT, clock);
+        connections = new Connections(
+                policies,
+                TestQuotas.withConnections(policies.served(), 100),
+                trust,
+                tokens,
+                listener,
+                Freshness.ALWAYS_CURRENT,
+                clock);
         authenticator = new Authenticator(trust, connections, tokens, listener);
         registry.values().forEach(namespace -> namespace.timing = new LeaseTiming(5_000, 60_000));
         monitor = new NodeCredentialMonitor(

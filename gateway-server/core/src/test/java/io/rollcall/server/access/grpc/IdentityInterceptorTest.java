@@ -22,6 +22,7 @@ import io.rollcall.server.access.trust.TestTrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.RequiredCredentials;
@@ -62,12 +63,12 @@ class IdentityInterceptorTest {
         certs.issue(NodeRange.of("alpha", 1, 1));
         alpha = certs.namespace("alpha");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
-        NamespaceQuotas quotas = new NamespaceQuotas(config.namespaceSettings());
+        NamespaceQuotas quotas = TestQuotas.of(config.namespaceSettings());
         TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         connections = new Connections(
                 policies,
-                quotas::maxConnections,
+                quotas,
                 trust,
                 tokens,
                 new NoopIdentityListener(),

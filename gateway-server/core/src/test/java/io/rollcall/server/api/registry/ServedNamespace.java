@@ -6,10 +6,10 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.access.grpc.CurrentCall;
-import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -87,7 +87,7 @@ final class ServedNamespace implements AutoCloseable {
                 leases,
                 TestLease.renewer(leases),
                 SETTINGS.leases(namespace -> Optional.empty()),
-                new NamespaceQuotas(Map.of(
+                TestQuotas.of(Map.of(
                         ALPHA,
                         SETTINGS.with(Setting.QUOTA_NODES, Integer.MAX_VALUE)
                                 .with(Setting.QUOTA_NODE_IDS, Integer.MAX_VALUE)

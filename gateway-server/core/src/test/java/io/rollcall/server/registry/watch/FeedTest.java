@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -249,6 +252,21 @@ class FeedTest {
             }
             subscription.stop();
         }
+    }
+
+    @Test
+    void i4_anIdleHistory_shrinksWhenNamespacesAreAdded() {
+        Feed shared = new Feed(namespace -> MAX_WATCHERS, pool, ticker);
+        new FeedNamespaceFixture(shared).change(1_000);
+        History history = shared.of(FeedNamespaceFixture.NAME);
+        assertThat(history.retainsChangesAfter(0)).isTrue();
+
+        for (int number = 1; number < 1_000; number++) {
+            shared.begin(new NamespaceName("tenant-" + number), NamespaceState.empty(Instant.EPOCH), List.of());
+        }
+
+        assertThat(history.retainsChangesAfter(800)).isFalse();
+        assertThat(history.retainsChangesAfter(950)).isTrue();
     }
 
     /**

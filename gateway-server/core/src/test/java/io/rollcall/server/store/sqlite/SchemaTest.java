@@ -47,7 +47,7 @@ class SchemaTest {
             upgrade(connection, List.of(FIRST));
             upgrade(connection, List.of(FIRST, SECOND));
             assertThat(read(connection, "SELECT name || age FROM pet")).isEqualTo("Rex7");
-            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("14");
+            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("15");
             upgrade(connection, List.of(FIRST, SECOND));
             assertThat(read(connection, "SELECT count(*) FROM pet")).isEqualTo("1");
         }
@@ -59,7 +59,7 @@ class SchemaTest {
             assertThatThrownBy(() -> upgrade(connection, List.of(FIRST, SECOND, BROKEN)))
                     .isInstanceOf(SQLException.class);
             assertThat(read(connection, "SELECT age FROM pet")).isEqualTo("7");
-            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("14");
+            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("15");
         }
     }
 
@@ -68,7 +68,7 @@ class SchemaTest {
         try (Connection connection = connect()) {
             upgrade(connection, List.of(FIRST, SECOND));
             assertThatThrownBy(() -> upgrade(connection, List.of(FIRST)))
-                    .hasMessageContaining("schema version 14, but this gateway supports only up to version 13");
+                    .hasMessageContaining("schema version 15, but this gateway supports only up to version 14");
         }
     }
 

@@ -3,9 +3,12 @@ package io.rollcall.server.tenant.enroll;
 import static io.rollcall.server.tenant.enroll.SignedRequests.NOW;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.state.Administrator;
@@ -21,6 +24,7 @@ import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.RenewalLog;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -31,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class IdentityLimitTest {
-    private static final Authority CA = new Authority(1, "", "", "", NOW, null);
+    private static final Authority CA = Authority.of(1, "", "", "", NOW);
     private static final ManagedNamespace ALPHA =
             new ManagedNamespace("alpha", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW);
 
@@ -55,21 +59,21 @@ class IdentityLimitTest {
         }
     }
 
-    @Test
-    void i4_aNamespace_hasAtMostAThousandMoreIdentitiesThanItsQuotaOfNodes() throws Exception {
-        Clock clock = Clock.systemUTC();
-        RecordStore store = new MemoryStore();
-        JoinTokens tokens = new JoinTokens(store, name -> {}, new SecureRandom(), clock);
-        Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
-        Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));
-        EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, () -> 0);
-        EnrollmentState state = new EnrollmentState(
-                null, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
-        IdentityCollector collector = new IdentityCollector(state, limits, null, clock, () -> 0);
-        JoinTokenRecord token = tokens.create(
-                        new Administrator("admin", List.of()), ALPHA.ref(), JoinTokenOptions.DEFAULT)
-                .stored();
-        for (int id = 1; id <= 1_002; id++) {
+    private final GatewayBudget budget = new GatewayBudget(32 << 20, 1);
+    private final Clock clock = Clock.systemUTC();
+    private final RecordStore store = new MemoryStore();
+    private final JoinTokens tokens = new JoinTokens(store, name -> {}, new SecureRandom(), clock);
+    private final Identities identities = new Identities(store, tokens, budget, name -> {}, name -> {}, clock);
+    private final Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));
+    private final EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, () -> 0);
+    private final EnrollmentState state = new EnrollmentState(
+            null, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
+    private final IdentityCollector collector = new IdentityCollector(state, limits, null, clock, () -> 0);
+
+    IdentityLimitTest() throws IOException {}
+
+    private void enroll(int count) throws Exception {
+        for (int id = 1; id <= count; id++) {
             collector.makeSpace(ALPHA);
             identities.put(
                     null,
@@ -89,6 +93,14 @@ class IdentityLimitTest {
                             "",
                             null));
         }
+    }
+
+    @Test
+    void i4_aNamespace_hasAtMostAThousandMoreIdentitiesThanItsQuotaOfNodes() throws Exception {
+        JoinTokenRecord token = tokens.create(
+                        new Administrator("admin", List.of()), ALPHA.ref(), JoinTokenOptions.DEFAULT)
+                .stored();
+        enroll(1_002);
 
         // A refused enrollment reaches neither the audit log nor the Kubernetes keys.
         assertThatThrownBy(() -> new TokenEnrollment(tokens, identities, collector, limits, null, clock)
@@ -98,5 +110,15 @@ class IdentityLimitTest {
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
         collector.makeSpace(new ManagedNamespace("beta", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW));
+    }
+
+    @Test
+    void i4_anEnrollment_isRefused_whileTheMemoryBudgetIsExhausted() throws Exception {
+        NamespaceBudget greedy = budget.of(new NamespaceName("greedy"));
+        greedy.tryOpen(7 << 20);
+        assertThatThrownBy(() -> enroll(1_000)).hasMessageContaining("its share of the gateway's memory");
+
+        greedy.release(7 << 20);
+        collector.makeSpace(ALPHA);
     }
 }

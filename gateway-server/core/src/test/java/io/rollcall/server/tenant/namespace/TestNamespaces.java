@@ -9,6 +9,7 @@ import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.NamespaceDefinition;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore;
@@ -35,7 +36,7 @@ public final class TestNamespaces implements Reloadable {
     final EnrollmentState state;
     final ServedNamespaces served;
     final NamespaceEditor editor;
-    final NamespaceQuotas quotas = new NamespaceQuotas(Map.of());
+    final NamespaceQuotas quotas = TestQuotas.of(Map.of());
     private GatewayConfig config;
 
     public TestNamespaces(
@@ -43,9 +44,10 @@ public final class TestNamespaces implements Reloadable {
         config = initial;
         SecureRandom random = new SecureRandom();
         try {
-            records = new Namespaces(store, (record, before, after) -> {}, clock);
+            records = new Namespaces(store, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock);
             JoinTokens tokens = new JoinTokens(store, name -> {}, random, clock);
-            Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
+            Identities identities =
+                    new Identities(store, tokens, TestQuotas.unlimitedBudget(), name -> {}, name -> {}, clock);
             ManagedNamespaces managed = new ManagedNamespaces(records, Optional.empty(), () -> "", random, clock);
             state = new EnrollmentState(
                     managed, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -43,10 +44,11 @@ class EnrollmentStateTest {
         SecureRandom random = new SecureRandom();
         MasterKey key = MasterKey.load(Files.writeString(dir.resolve("master.key"), MasterKey.generate(random)));
         JoinTokens tokens = new JoinTokens(store, name -> {}, random, clock);
-        Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
+        Identities identities =
+                new Identities(store, tokens, TestQuotas.unlimitedBudget(), name -> {}, name -> {}, clock);
         state = new EnrollmentState(
                 new ManagedNamespaces(
-                        new Namespaces(store, (record, before, after) -> {}, clock),
+                        new Namespaces(store, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock),
                         Optional.of(new Authorities(key, clock)),
                         () -> "example.org",
                         random,

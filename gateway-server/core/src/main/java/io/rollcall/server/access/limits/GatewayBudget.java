@@ -1,0 +1,83 @@
+package io.rollcall.server.access.limits;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.RetainedHistory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The memory and the connections that this gateway divides among its namespaces. The quotas limit each namespace, and
+ * this budget limits their sum (I4). Thread-safe.
+ */
+public final class GatewayBudget implements RegistryListener {
+    /** Direct memory is scarcer than heap, so each byte of an unread reply counts as this many. */
+    public static final int REPLY_FACTOR = 4;
+
+    /** The heap for the program itself, the console's caches, the token caches, the audit queue and watch histories. */
+    private static final long BASE_HEAP_BYTES = (112 << 20) + RetainedHistory.SHARED_BYTES;
+
+    /** The buffers of the network event loops. */
+    private static final long BASE_DIRECT_BYTES = 48 << 20;
+
+    private final SharedCapacity memory;
+    private final SharedCapacity connections;
+    private final Map<NamespaceName, NamespaceBudget> namespaces = new ConcurrentHashMap<>();
+
+    public GatewayBudget(long heapBytes, int maxConnections) {
+        memory = new SharedCapacity(memoryFor(heapBytes));
+        connections = new SharedCapacity(maxConnections);
+    }
+
+    private static long memoryFor(long heapBytes) {
+        return Math.max(heapBytes / 4, heapBytes - BASE_HEAP_BYTES);
+    }
+
+    /** Returns the direct memory that the budget of this heap can hand out, in bytes. */
+    public static long directMemoryFor(long heapBytes) {
+        return BASE_DIRECT_BYTES + memoryFor(heapBytes) / REPLY_FACTOR;
+    }
+
+    public NamespaceBudget of(NamespaceName namespace) {
+        return namespaces.computeIfAbsent(namespace, absent -> new NamespaceBudget(memory, connections));
+    }
+
+    /** Returns the memory, in bytes. */
+    public SharedCapacity memory() {
+        return memory;
+    }
+
+    /** Returns why the budget does not suffice for this many further namespaces, or empty if it does. */
+    public Optional<String> findShortage(int newNamespaces) {
+        if (connections.claimed() + (long) newNamespaces * NamespaceBudget.SHARE_CONNECTIONS > connections.capacity()) {
+            return Optional.of(
+                    "the namespaces claim all of max-connections, so no share is left; raise it, and the limit on open files");
+        }
+        if (memory.claimed() + (long) newNamespaces * NamespaceBudget.SHARE_BYTES <= memory.capacity()) {
+            return Optional.empty();
+        }
+        return Optional.of("the namespaces claim " + (memory.claimed() >> 20)
+                + " MiB of the gateway's memory budget of " + (memory.capacity() >> 20)
+                + " MiB, so no share is left; raise its memory limit or -Xmx, or delete a namespace");
+    }
+
+    @Override
+    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+        of(namespace).setServed(true);
+        of(namespace).setState(state);
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        of(namespace).setState(after);
+    }
+
+    @Override
+    public void end(NamespaceName namespace) {
+        of(namespace).setServed(false);
+    }
+}

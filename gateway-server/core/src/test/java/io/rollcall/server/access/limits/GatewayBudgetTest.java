@@ -1,0 +1,157 @@
+package io.rollcall.server.access.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class GatewayBudgetTest {
+    /** What the serial collector can use of two thirds of 1 GiB. */
+    private static final long HEAP = 660L << 20;
+
+    private static final int STREAM_BYTES = 5 << 10;
+    private static final NodeDetails DETAILS = new NodeDetails("10.0.0.1", 5000, List.of("raft"), Map.of("zone", "a"));
+
+    private GatewayBudget budget = new GatewayBudget(HEAP, 20_000);
+
+    private NamespaceBudget serve(String name, int nodes) {
+        budget.begin(new NamespaceName(name), stateWith(nodes), List.of());
+        return budget.of(new NamespaceName(name));
+    }
+
+    private static NamespaceState stateWith(int nodes) {
+        return stateWith(nodes, DETAILS);
+    }
+
+    private static NamespaceState stateWith(int nodes, NodeDetails details) {
+        NamespaceState state = NamespaceState.empty(Instant.EPOCH);
+        LeaseTiming timing = LeaseTiming.of(Duration.ofSeconds(5), Duration.ofSeconds(30));
+        for (int id = 1; id <= nodes; id++) {
+            Session session = new Session(NodeId.of(id), new Incarnation(id, false));
+            Node node = new Node(
+                    session, details, NodeStatus.ACTIVE, Instant.EPOCH, 1, Instant.EPOCH, id, NodeRole.MEMBER, timing);
+            state = new Change.NodeChanged(node, Optional.empty()).applyTo(state);
+        }
+        return state;
+    }
+
+    private static long borrowAll(NamespaceBudget namespace) {
+        long taken = 0;
+        for (long step = HEAP; step > 0; step /= 2) {
+            taken += namespace.tryOpen(step) ? step : 0;
+        }
+        return taken;
+    }
+
+    private static void connect(NamespaceBudget namespace) {
+        namespace.openConnection();
+        assertThat(namespace.tryOpen(2 * STREAM_BYTES)).isTrue();
+    }
+
+    @Test
+    void i4_aThousandNamespaces_eachAdmitFiveNodes_afterAnotherHasBorrowedEverything() {
+        IntStream.range(1, 1_000).forEach(number -> serve("tenant-" + number, 0));
+        assertThat(borrowAll(serve("greedy", 0))).isBetween(32L << 20, 100L << 20);
+
+        for (int number = 1; number < 1_000; number++) {
+            NamespaceName name = new NamespaceName("tenant-" + number);
+            NamespaceBudget tenant = budget.of(name);
+            for (int nodes = 1; nodes <= 5; nodes++) {
+                assertThat(tenant.hasRoomForIdentity()).isTrue();
+                tenant.addIdentities(1);
+                connect(tenant);
+                Runnable release = tenant.reserveRegistration(DETAILS, Optional.empty());
+                budget.committed(name, stateWith(nodes), List.of());
+                release.run();
+            }
+            tenant.openConnection();
+            assertThatThrownBy(tenant::openConnection).hasMessageContaining("none is left to borrow");
+        }
+        assertThat(budget.findShortage(1)).isEmpty();
+    }
+
+    @Test
+    void i4_registeredNodes_keepTheirMemory_butNewOnesNeedRoom() {
+        NamespaceBudget large = serve("large", 500);
+        NamespaceBudget greedy = serve("greedy", 0);
+        long borrowed = borrowAll(greedy);
+
+        IntStream.range(0, 500).forEach(node -> connect(large));
+        large.reserveRegistration(DETAILS, stateWith(1).live(NodeId.of(1))).run();
+        assertThatThrownBy(() -> large.reserveRegistration(DETAILS, Optional.empty()))
+                .hasMessageContaining("none is left");
+        assertThat(large.hasRoomForIdentity()).isFalse();
+
+        greedy.release(borrowed);
+        large.reserveRegistration(DETAILS, Optional.empty());
+    }
+
+    @Test
+    void i4_aTenant_cannotTakeAllConnections() {
+        budget = new GatewayBudget(HEAP, 64);
+        NamespaceBudget quiet = serve("quiet", 0);
+        NamespaceBudget greedy = serve("greedy", 0);
+        IntStream.range(0, 54).forEach(connection -> greedy.openConnection());
+
+        assertThatThrownBy(greedy::openConnection).hasMessageContaining("max-connections");
+        IntStream.range(0, 8).forEach(connection -> quiet.openConnection());
+        assertThat(budget.findShortage(1)).get().asString().contains("max-connections");
+    }
+
+    @Test
+    void aRemovedNamespace_returnsItsShare_evenIfACommitFollows() {
+        budget = new GatewayBudget(2 << 20, 100);
+        NamespaceBudget only = serve("only", 1);
+        only.openConnection();
+        assertThat(budget.findShortage(1)).get().asString().contains("no share is left");
+
+        budget.end(new NamespaceName("only"));
+        budget.committed(new NamespaceName("only"), stateWith(1), List.of());
+        only.closeConnection();
+
+        assertThat(budget.memory().claimed()).isZero();
+    }
+
+    @Test
+    void i4_manyShortStrings_countWithTheirOverhead() {
+        List<String> capabilities =
+                IntStream.range(0, 64).mapToObj(Integer::toString).toList();
+        NodeDetails details = new NodeDetails("10.0.0.1", 5000, capabilities, Map.of());
+        serve("alpha", 100);
+        long before = budget.memory().claimed();
+
+        budget.committed(new NamespaceName("alpha"), stateWith(100, details), List.of());
+
+        assertThat(budget.memory().claimed() - before).isGreaterThan(100L * details.estimatedBytes());
+    }
+
+    @Test
+    void i4_aTenant_canListItsLargeNodes_afterAnotherHasBorrowedEverything() {
+        NamespaceState state =
+                stateWith(5, new NodeDetails("10.0.0.1", 5000, List.of(), Map.of("note", "x".repeat(15_000))));
+        NamespaceBudget tenant = serve("alpha", 0);
+        budget.committed(new NamespaceName("alpha"), state, List.of());
+        borrowAll(serve("greedy", 0));
+
+        IntStream.range(0, 5).forEach(node -> connect(tenant));
+        assertThat(tenant.tryOpen(GatewayBudget.REPLY_FACTOR * state.detailBytes()))
+                .isTrue();
+    }
+}
