@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
@@ -76,6 +77,17 @@ final class Installation {
                 "--console-port=" + consolePort,
                 "--enroll-port=" + enrollPort));
         return ServerProcess.gateway(build, dir.resolve("gateway"), dir.resolve("data"), options);
+    }
+
+    /** Starts from a copy of the stopped gateway's data, so that no session of one round remains in the next. */
+    ServerProcess startFromCopy() throws IOException {
+        Path copy = Files.createTempDirectory(dir, "data");
+        try (Stream<Path> files = Files.list(dir.resolve("data"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        return start(List.of("--data-dir=" + copy));
     }
 
     /** Changes the API token regularly, because a gateway limits the actions of each. */

@@ -29,13 +29,19 @@ record NamespaceBenchmark(List<Build> builds, Path certs, Path scratch) {
             }
             installations.put(build.name(), installation);
         }
-        Table table = Table.of(NAMESPACES + " namespaces");
-        measureEmpty(installations, table);
-        measureConnected(installations, table);
-        return table;
+        System.out.print(measureEmpty(installations));
+        for (Installation installation : installations.values()) {
+            ServerProcess gateway = installation.start(List.of());
+            try (gateway) {
+                for (int number = 0; number < NAMESPACES; number++) {
+                    installation.enroll("tenant-" + number, NODES_EACH);
+                }
+            }
+        }
+        return measureConnected(installations);
     }
 
-    private static void measureEmpty(Map<String, Installation> installations, Table table) throws Exception {
+    private static Table measureEmpty(Map<String, Installation> installations) throws Exception {
         Comparison untilReady = new Comparison();
         Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
         installations.forEach((name, installation) -> measurements.put(name, () -> {
@@ -46,15 +52,17 @@ record NamespaceBenchmark(List<Build> builds, Path certs, Path scratch) {
             }
         }));
         Comparison idle = Comparison.of(measurements);
-        table.rows("empty: CPU until ready, s", untilReady).rows("empty: idle CPU, % of a core", idle);
+        return Table.of(NAMESPACES + " empty namespaces")
+                .rows("CPU until ready, s", untilReady)
+                .rows("idle CPU, % of a core", idle);
     }
 
-    private void measureConnected(Map<String, Installation> installations, Table table) throws Exception {
+    private Table measureConnected(Map<String, Installation> installations) throws Exception {
         Comparison resident = new Comparison();
         Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
         installations.forEach((name, installation) -> measurements.put(name, () -> {
-            try (ServerProcess gateway = installation.start(List.of());
-                    Nodes nodes = enrolledNodes(installation)) {
+            try (ServerProcess gateway = installation.startFromCopy();
+                    Nodes nodes = installation.connect()) {
                 Fleet fleet = Fleet.ofGateway(nodes);
                 nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
                 DeliveryRecorder watches = new DeliveryRecorder();
@@ -65,15 +73,9 @@ record NamespaceBenchmark(List<Build> builds, Path certs, Path scratch) {
         if (Etcd.isInstalled()) {
             measurements.put(Etcd.NAME, () -> measureEtcd(resident));
         }
-        table.rows("connected: CPU, % of a core", Comparison.of(measurements, CONNECTED_ROUNDS))
-                .rows("connected: resident memory, MiB", resident);
-    }
-
-    private static Nodes enrolledNodes(Installation installation) throws Exception {
-        for (int number = 0; Files.notExists(installation.credentials(NAMESPACES * NODES_EACH)); number++) {
-            installation.enroll("tenant-" + number, NODES_EACH);
-        }
-        return installation.connect();
+        return Table.of(NAMESPACES + " namespaces with connected nodes")
+                .rows("CPU, % of a core", Comparison.of(measurements, CONNECTED_ROUNDS))
+                .rows("resident memory, MiB", resident);
     }
 
     private double measureEtcd(Comparison resident) throws Exception {
