@@ -45,8 +45,8 @@ class CopiedDataDirectoryIT {
         Path copy = Files.createDirectories(dir.resolve("b/data"));
         try (Stream<Path> files = Files.list(original.dataDir())) {
             // A temporary file could be renamed before it is copied.
-            for (Path file :
-                    files.filter(path -> !path.toString().endsWith(".new")).toList()) {
+            for (Path file : files.filter(path -> !path.toString().matches(".*\\.(new|unfinished)"))
+                    .toList()) {
                 Files.copy(file, copy.resolve(file.getFileName()));
             }
         }
