@@ -3,6 +3,8 @@ package io.rollcall.bench;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceFutureStub;
 import io.rollcall.v1.GetLeaderRequest;
@@ -43,9 +45,7 @@ final class Flooder {
         for (int node = 1; node <= CONNECTIONS; node++) {
             channels.add(Channels.open(Path.of(arguments[0]), Nodes.NAMESPACE, node, Integer.parseInt(arguments[1])));
         }
-        for (ManagedChannel channel : channels) {
-            GatewayServiceGrpc.newBlockingStub(channel).getLeader(GetLeaderRequest.getDefaultInstance());
-        }
+        channels.forEach(Flooder::connect);
         System.out.println();
         Flooder flooder = new Flooder(Duration.ofSeconds(Long.parseLong(arguments[2])));
         for (int node = 1; node <= CONNECTIONS; node++) {
@@ -58,6 +58,17 @@ final class Flooder {
             channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
         }
         System.out.println(flooder.replies.get());
+    }
+
+    private static void connect(ManagedChannel channel) {
+        try {
+            GatewayServiceGrpc.newBlockingStub(channel).getLeader(GetLeaderRequest.getDefaultInstance());
+        } catch (StatusRuntimeException e) {
+            // The previous flood may have used up the read rate. That refusal also shows that the connection is open.
+            if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+                throw e;
+            }
+        }
     }
 
     /**

@@ -19,6 +19,12 @@ import java.util.random.RandomGenerator;
 final class NamespaceRateLimiter {
     static final int BURST_SECONDS = 5;
 
+    /**
+     * The debt of reads beyond which no more is charged. A registration is charged for its list, but is not refused for
+     * that debt, so a wave of registrations could otherwise block the namespace's reads for hours.
+     */
+    private static final long MAX_DEBT_SECONDS = 60;
+
     private final Quotas quotas;
     private final Bucket writes;
     private final Bucket reads;
@@ -73,7 +79,9 @@ final class NamespaceRateLimiter {
      * balance may become negative, in which case later reads are refused until it has refilled.
      */
     void chargeReads(long count) {
-        reads.consumeIgnoringRateLimits(count);
+        if (reads.getAvailableTokens() > -MAX_DEBT_SECONDS * quotas.readRate()) {
+            reads.consumeIgnoringRateLimits(count);
+        }
     }
 
     private void admit(Bucket bucket, String kind, int perSecond) {

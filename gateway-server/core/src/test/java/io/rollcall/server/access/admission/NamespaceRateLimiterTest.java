@@ -77,6 +77,20 @@ class NamespaceRateLimiterTest {
     }
 
     @Test
+    void afterAnHourOfRegistrationsWithLargeLists_readsResumeInAboutAMinute() {
+        for (int second = 0; second < 3_600; second++) {
+            ticker.advance(Duration.ofSeconds(1));
+            rates.admitWrite(OPERATOR);
+            rates.chargeReads(2 * READ_RATE);
+        }
+
+        ticker.advance(Duration.ofSeconds(55));
+        assertThatCode(rates::admitRead).hasMessageContaining("read rate limit");
+        ticker.advance(Duration.ofSeconds(10));
+        assertThatCode(rates::admitRead).doesNotThrowAnyException();
+    }
+
+    @Test
     void aRefusal_includesTheLimitAndARetryDelay() throws InvalidProtocolBufferException {
         countAdmitted(WRITE_RATE * NamespaceRateLimiter.BURST_SECONDS);
         RefusedException refused = catchThrowableOfType(RefusedException.class, () -> rates.admitWrite(OPERATOR));
