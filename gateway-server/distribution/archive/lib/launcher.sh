@@ -88,6 +88,10 @@ run_server() {
 # shellcheck disable=SC3067 # Every sh that runs Java supports -O.
 use_class_cache() {
   prepare_java
+  # The cache is optional, and a minimal image may lack the programs that it needs.
+  for program in cksum find grep ls mkdir mv rm sleep wc; do
+    command -v "$program" >/dev/null || return 0
+  done
   # An archive is code, so root must not use another user's, as after "sudo -E".
   [ -O "${XDG_CACHE_HOME:-${HOME:-}}" ] || return 0
   cache=${XDG_CACHE_HOME:-$HOME/.cache}/rollcall

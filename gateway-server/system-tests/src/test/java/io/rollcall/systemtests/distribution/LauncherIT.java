@@ -90,6 +90,15 @@ class LauncherIT {
     }
 
     @Test
+    void theClient_runsWithoutTheProgramsThatItsCacheNeeds() throws Exception {
+        assertThat(jvmArguments("""
+                        mkdir minimal rollcall
+                        for program in cat readlink sed; do ln -s "$(command -v $program)" minimal; done
+                        XDG_CACHE_HOME=$PWD PATH=$PWD/minimal "$1/rollcall" nodes
+                        """)).startsWith(TOOL_OPTIONS).endsWith("nodes");
+    }
+
+    @Test
     void theJvm_replacesTheLauncher_andIsStartedOnlyOnce() throws Exception {
         replaceJava("echo $$ >>started");
 

@@ -72,7 +72,9 @@ class ReleaseFilesIT {
 
         assertThat(entries).isNotEmpty().allSatisfy(entry -> {
             String name = entry.substring(entry.lastIndexOf(' ') + 1);
-            boolean isProgram = name.contains("/bin/") || name.endsWith("/lib/create-class-archive");
+            boolean isProgram = name.contains("/bin/")
+                    || name.endsWith("/lib/create-class-archive")
+                    || name.matches(".*/share/recipes/(etcd|galera|mongodb)");
             String mode = name.endsWith("/") ? "drwxr-xr-x" : isProgram ? "-rwxr-xr-x" : "-rw-r--r--";
             assertThat(name).startsWith(top.replace("VERSION", VERSION) + "/");
             assertThat(entry).startsWith(mode + " 0/0 ");
