@@ -149,7 +149,10 @@ final class FloodBenchmark {
         ExecutorService pollers = Executors.newFixedThreadPool(2);
         try (BufferedReader output = process.inputReader()) {
             long revision = target.node.revision();
-            output.readLine();
+            // The flood takes seconds to prepare, and a node that is silent for so long would be suspected.
+            Future<String> started = pollers.submit(output::readLine);
+            target.node.sendHeartbeatsWhile(() -> !started.isDone());
+            started.get();
             long start = System.nanoTime();
             Future<Double> slowestConnection = pollers.submit(() -> slowest(process, () -> connect(target)));
             Future<Double> slowestConsole = pollers.submit(
