@@ -184,6 +184,9 @@ class DebianPackageIT {
                         "/usr/share/doc/rollcall/copyright");
         // This command exits with 0 even if it reports a misspelled setting.
         assertThat(sh("systemd-analyze verify --man=no " + UNIT)).isEmpty();
+        String recipeUnit = "/usr/share/rollcall/recipes/rollcall-galera.service";
+        assertThat(sh("systemd-analyze verify --man=no " + recipeUnit)).isEmpty();
+        sh("test -x \"$(sed -n 's/.*RECIPE=\\([^ ]*\\).*/\\1/p' " + recipeUnit + ")\"");
         for (String program : List.of("rollcall", "rollcall-gateway")) {
             assertThat(host.run("nobody:nogroup", List.of(PATH), program, "--version"))
                     .contains(Distribution.VERSION);
