@@ -326,7 +326,8 @@ public final class GatewayClient implements AutoCloseable {
      * reset the namespace twice. Such a retry fails with the reason {@code EPOCH_MISMATCH}.
      *
      * @param reason the reason to record in the audit log, 1 to 512 characters
-     * @param force whether to reset even if nodes are still running. Those nodes then register again.
+     * @param force whether to reset even if nodes are still running. Members then leave their cluster, and
+     *     other nodes register again.
      * @return the namespace's revision after the reset, which includes the new epoch
      */
     public Revision resetBootstrap(String reason, boolean force) {
