@@ -166,6 +166,11 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-client-testing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
         <artifactId>rollcall-client-xds</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -16,6 +16,7 @@
     <module>bom</module>
     <module>java</module>
     <module>shaded</module>
+    <module>testing</module>
     <module>xds</module>
     <module>integrations/ratis</module>
     <module>integrations/jgroups</module>

@@ -164,7 +164,7 @@ public final class GatewayClientBuilder {
 
     /**
      * Connects in plaintext as node {@code nodeId}, without a certificate or token. This is intended for tests against
-     * a {@link io.rollcall.client.testing.FakeGateway}. Every target must be a loopback address.
+     * a {@code FakeGateway}. Every target must be a loopback address.
      */
     public GatewayClientBuilder plaintextForTests(int nodeId) {
         if (nodeId < 0) {

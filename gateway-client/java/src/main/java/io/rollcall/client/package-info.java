@@ -57,7 +57,7 @@
  * message of a {@link io.rollcall.client.GatewayException} explains what to fix.
  *
  * <p><b>5. Leave.</b> Closing the client deregisters the node. In your tests, use
- * {@link io.rollcall.client.testing.FakeGateway} instead of a real gateway.
+ * {@code FakeGateway}, from {@code rollcall-client-testing}, instead of a real gateway.
  *
  * <p>The internal structure, in which each arrow points from a class to a class that it uses:
  *

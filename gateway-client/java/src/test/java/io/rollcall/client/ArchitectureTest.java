@@ -1,7 +1,6 @@
 package io.rollcall.client;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -38,12 +37,4 @@ class ArchitectureTest {
                     "io.rollcall.tls..",
                     "io.rollcall.v1..",
                     "io.rollcall.client..");
-
-    @ArchTest
-    static final ArchRule client_doesNotDependOnTheFakeGateway = noClasses()
-            .that()
-            .resideInAPackage("io.rollcall.client")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.rollcall.client.testing..");
 }

@@ -168,6 +168,32 @@ class ShadedClientIT {
     }
 
     @Test
+    void theFakeGateway_worksWithTheShadedClient_whichDoesNotContainIt() throws Exception {
+        Path client = artifact("rollcall-client-shaded", ".jar");
+        try (ZipFile jar = new ZipFile(client.toFile())) {
+            assertThat(jar.stream().map(ZipEntry::getName)).noneMatch(name -> name.contains("FakeGateway"));
+        }
+        Files.writeString(dir.resolve("Probe.java"), """
+                import io.rollcall.client.*;
+                import io.rollcall.client.testing.FakeGateway;
+
+                public class Probe {
+                    public static void main(String[] args) {
+                        try (FakeGateway gateway = FakeGateway.start(); GatewayClient client = gateway.client(7)) {
+                            client.register(NodeDescription.of("10.0.0.7", 5000));
+                            System.out.println("registered: " + gateway.isRegistered(7));
+                        }
+                    }
+                }
+                """);
+        String classPath =
+                client + ":" + artifact("rollcall-client-testing", "-shaded.jar") + ":" + jarOf(Logger.class);
+
+        assertThat(ShellCommand.lines(dir, "\"$JAVA_HOME/bin/java\" -cp \"$1\" Probe.java", classPath))
+                .contains("registered: true");
+    }
+
+    @Test
     void theXdsJar_sharesNoClassWithAClientOrALibrary() throws IOException {
         try (ZipFile jar = new ZipFile(artifact("rollcall-client-xds", ".jar").toFile())) {
             assertThat(jar.stream().map(ZipEntry::getName))
