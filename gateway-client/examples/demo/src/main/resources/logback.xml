@@ -5,5 +5,7 @@
   </appender>
   <!-- Outages of the gateway are worth seeing. The frameworks' warnings about each killed member are not. -->
   <logger name="io.rollcall" level="WARN"/>
+  <!-- JGroups reports broken connections as errors, and then connects again. The demo kills members on purpose. -->
+  <logger name="org.jgroups.protocols.TCP" level="OFF"/>
   <root level="ERROR"><appender-ref ref="err"/></root>
 </configuration>

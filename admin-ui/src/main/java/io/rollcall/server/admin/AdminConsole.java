@@ -2,6 +2,7 @@ package io.rollcall.server.admin;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.ClientLimits;
 import io.rollcall.server.access.https.HttpsConnector;
@@ -339,9 +340,11 @@ public final class AdminConsole implements AutoCloseable {
         return server.port();
     }
 
-    /** Returns the URL on which the console listens. */
+    /** Returns the URL of the console's own port. It never has a wildcard address, which a browser cannot open. */
     public String url() {
-        return "https://" + HostPort.text(settings.get(Setting.HOST), port());
+        String host = settings.get(Setting.HOST);
+        return "https://"
+                + HostPort.text(Host.isWildcard(host) ? settings.publicAddress().host() : host, port());
     }
 
     /**

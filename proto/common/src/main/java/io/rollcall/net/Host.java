@@ -115,6 +115,11 @@ public final class Host {
         return LOOPBACK.matcher(canonical).matches();
     }
 
+    /** Returns whether a server that listens on a canonical host accepts connections at all of its addresses. */
+    public static boolean isWildcard(String canonical) {
+        return canonical.equals("0.0.0.0") || canonical.equals("::");
+    }
+
     /**
      * Returns whether {@code canonical}, a host in canonical form, is an IP address and therefore needs no DNS lookup.
      * Returns false for an IPv6 address with a zone, such as {@code fe80::1%eth0}, because the zone names a network

@@ -38,7 +38,7 @@ class AuditVerifyIT {
     private static Path dir;
 
     /**
-     * The heads that the gateway printed in its application log, oldest first. A head is the number and hash of a
+     * The heads of the gateway's audit log, oldest first. A head is the number and hash of a
      * checkpoint. The last head was printed at shutdown.
      */
     private static List<String> heads;
@@ -51,9 +51,12 @@ class AuditVerifyIT {
     @BeforeAll
     static void write() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, "--quota-node-write-rate=1000")) {
+            String first = AuditVerification.of(gateway.dataDir()).head();
             register(gateway, 20);
             gateway.shutDown();
-            heads = await().until(() -> loggedHeads(gateway), logged -> logged.size() == 2);
+            List<String> logged = await().until(() -> loggedHeads(gateway), found -> !found.isEmpty());
+            assertThat(logged).singleElement().asString().startsWith("2:");
+            heads = List.of(first, logged.get(0));
         }
     }
 

@@ -40,7 +40,7 @@ public final class ConsoleHttp {
     private String cookie = "";
 
     public ConsoleHttp(RunningGateway gateway) throws IOException, GeneralSecurityException {
-        this(client(gateway), gateway.consoleUrl().replace("//0.0.0.0:", "//127.0.0.1:"));
+        this(client(gateway), gateway.consoleUrl());
     }
 
     public ConsoleHttp(HttpClient http, String consoleUrl) {

@@ -24,6 +24,7 @@ class RemoteNodeIT {
                 InProcessGateway gateway =
                         GatewayBuilder.in(dir).options("--host=0.0.0.0").start()) {
             TestNetwork.Host host = network.add();
+            assertThat(gateway.consoleUrl()).startsWith("https://localhost:");
             ConsoleHttp console = new ConsoleHttp(gateway);
             console.signIn("admin", gateway.consolePassword());
             String target = "--target=" + network.balancerAddress() + ":" + gateway.port();
@@ -34,8 +35,9 @@ class RemoteNodeIT {
                 local.awaitLine("staying registered");
                 assertThat(console.page("/namespaces/alpha"))
                         .contains(host.address() + ":5000")
-                        .doesNotContain("loopback");
+                        .doesNotContain("loopback", "0.0.0.0");
             }
+
             try (ChildProcess remote = register(host.exec(), gateway, 3, target, "--ip=127.0.0.1")) {
                 remote.awaitLine("staying registered");
                 assertThat(console.page("/namespaces/alpha"))

@@ -25,7 +25,7 @@ class ClusterDemoIT {
     void killingTheSuggestedGateway_movesBothNamespacesToTheOpenConsole_evenAfterRebalancing(@TempDir Path dir)
             throws Exception {
         String path = Path.of(Tool.ETCD.path()).getParent() + ":" + System.getenv("PATH");
-        String command = "cd \"$1\" && exec \"$2\" --cluster --port 0 --console-port 0";
+        String command = "cd \"$1\" && exec \"$2\" --cluster --log-level info --port 0 --console-port 0";
         ChildProcess script = ChildProcess.command(
                 List.of(
                         "bash",

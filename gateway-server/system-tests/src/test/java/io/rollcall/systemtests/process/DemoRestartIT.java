@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("alone")
 class DemoRestartIT {
+    private static final String ENROLL = "  Enroll    ";
+
     private final List<ProcessHandle> started = new ArrayList<>();
 
     @TempDir
@@ -27,7 +30,10 @@ class DemoRestartIT {
 
     @Test
     void bothClustersWorkAgain_afterTheScriptWasStoppedOrKilled() throws Exception {
-        runUntilBothClustersWork().terminate();
+        ChildProcess first = runUntilBothClustersWork();
+        assertThat(first.lines()).noneMatch(line -> line.matches(".*( INFO | ERROR |Exception|audit log).*"));
+        enrollAsTheSummarySuggests(first.lines());
+        first.terminate();
         awaitExitOfAllProcesses();
 
         runUntilBothClustersWork().kill();
@@ -36,6 +42,20 @@ class DemoRestartIT {
         ChildProcess third = runUntilBothClustersWork();
         assertThat(third.lines()).anyMatch(line -> line.startsWith("alpha: reset to epoch 3"));
         third.terminate();
+    }
+
+    private void enrollAsTheSummarySuggests(List<String> output) throws Exception {
+        String commands = output.stream()
+                .dropWhile(line -> !line.startsWith(ENROLL))
+                .takeWhile(line -> !line.isEmpty())
+                .map(line -> line.substring(ENROLL.length()))
+                .collect(Collectors.joining(" && "));
+        String doctor = Checkout.path("scripts/rollcall") + " doctor --credentials dev-certs/my-node";
+        try (ChildProcess user = ChildProcess.command(
+                List.of("bash", "-c", "cd \"$1\" && " + commands + " && " + doctor, "bash", dir.toString()),
+                Map.of("ROLLCALL_SKIP_BUILD", "true"))) {
+            assertThat(user.exitCode()).as("%s", user.lines()).isZero();
+        }
     }
 
     @AfterEach

@@ -1,12 +1,14 @@
 package io.rollcall.server.base.config;
 
 import com.google.common.collect.Maps;
+import io.rollcall.net.Host;
 import io.rollcall.net.Network;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -31,6 +33,12 @@ public record GatewayConfig(
     /** Returns the value of a gateway-wide setting. */
     public <T> T get(Setting<T> setting) {
         return settings.get(setting);
+    }
+
+    /** Returns the address to show to users: the first of the {@code public-addresses}, or else a local one. */
+    public PublicAddress publicAddress() {
+        String host = Host.isWildcard(get(Setting.HOST)) ? "localhost" : get(Setting.HOST);
+        return get(Setting.PUBLIC_ADDRESSES).stream().findFirst().orElse(new PublicAddress(host, OptionalInt.empty()));
     }
 
     /** Returns whether the registry is stored in this gateway's data directory. */

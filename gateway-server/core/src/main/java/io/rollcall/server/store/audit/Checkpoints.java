@@ -86,10 +86,12 @@ final class Checkpoints {
         Position checkpoint = trail.checkpoint();
         lastId = checkpoint.id();
         head = checkpoint.head();
-        log.info(
-                "audit log: head {} (latest checkpoint's number and hash;"
-                        + " pass this value to rollcall-gateway audit verify --head to detect truncation)",
-                head);
+        // The first checkpoint of a new log covers nothing but this startup.
+        if (head.seq() > 1) {
+            log.info(
+                    "audit log: head {} (pass it to 'rollcall-gateway audit verify --head' to detect truncation)",
+                    head);
+        }
         new HeadFile(database, head).write(dataDir);
     }
 

@@ -46,7 +46,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -230,11 +229,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         return issuing.map(Issuing::rollout);
     }
 
-    /** Returns the first of the {@code public-addresses}, or the host on which the gateway listens if there is none. */
+    /** Returns the {@link GatewayConfig#publicAddress} of the most recently loaded configuration. */
     public PublicAddress publicAddress() {
-        return config.get(Setting.PUBLIC_ADDRESSES).stream()
-                .findFirst()
-                .orElseGet(() -> new PublicAddress(config.get(Setting.HOST), OptionalInt.empty()));
+        return config.publicAddress();
     }
 
     /** Applies a change to a managed namespace now, so that it is in effect when the administrator gets the reply. */
