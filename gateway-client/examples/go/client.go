@@ -1,4 +1,4 @@
-// A minimal Rollcall client to copy and adapt. It follows the rules in docs/guides/writing-a-client.md.
+// A minimal Rollcall client to copy and adapt. It follows the rules in docs/reference/protocol.md.
 package main
 
 import (

@@ -17,7 +17,7 @@ from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, code_blocks, event
 from rollcall import enroll
 
 CLIENTS = ROOT / "gateway-client"
-CLIENT_GUIDE = ROOT / "docs" / "guides" / "writing-a-client.md"
+CLIENT_GUIDE = ROOT / "docs" / "reference" / "protocol.md"
 GO_PACKAGES = "golang-github-golang-protobuf-1-5-dev golang-google-grpc-dev golang-go protoc-gen-go protoc-gen-go-grpc"
 # The example programs print the member list in slightly different formats. These patterns match every format.
 ONE_MEMBER = r"members: \[?1\]?; leader: none"
@@ -115,6 +115,12 @@ class OutsideProjectTest(GatewayCase):
         operator = self.operator(gateway)
         operator.reset_bootstrap("test", force=True)
         self.assertEqual([0, 0, []], [first.wait(TIMEOUT), second.wait(TIMEOUT), operator.nodes()])
+
+    def test_python_example_of_the_main_readme(self):
+        (self.directory / "join.py").write_text(code_blocks(ROOT / "README.md", "Form a cluster")[-1])
+        command = f"{sys.executable} -u join.py localhost:8090 alpha/node-1"
+        _, lines = self.start_example(command, self.shared().target)
+        eventually(lambda: lines == ["bootstrap the cluster\n"], "the node bootstraps")
 
     @needs_node
     def test_node(self):

@@ -229,7 +229,7 @@ class TorchrunTest(GatewayCase):
 
     @long_form
     def test_slurm_recipe_trains_and_deletes_its_credentials(self):
-        (recipe,) = code_blocks(ROOT / "docs" / "integrations" / "torchrun.md", "Run on SLURM")
+        (recipe,) = code_blocks(ROOT / "docs" / "integrations" / "training.md", "Run on SLURM")
         (self.directory / "join-token.txt").write_text(self.join_token(max_uses=2, ephemeral=True))
         slurm = {"SLURM_JOB_ID": "17", "SLURM_JOB_NUM_NODES": "2", "HOME": str(self.directory)}
         programs = {"PYTHON": str(TORCHRUN.with_name("python")), "ON_NAMED_HOST": ON_NAMED_HOST, "WORKER": str(WORKER)}

@@ -175,7 +175,7 @@ tests:
           - exp_labels: {job: rollcall, severity: critical, namespace: gateway, type: etcd_space}
             exp_annotations:
               summary: The alarm etcd_space (gateway) is active on 2 gateway(s).
-              runbook: docs/guides/runbook.md#rollcallcriticalalarm
+              runbook: docs/guides/troubleshooting.md#rollcallcriticalalarm
 
   - name: the old CAs expire, and gateway b lacks beta's new CA
     interval: 1m
@@ -232,7 +232,7 @@ tests:
           - exp_labels: {job: rollcall, severity: warning, namespace: alpha}
             exp_annotations:
               summary: 6 nodes of alpha have stopped sending heartbeats.
-              runbook: docs/guides/runbook.md#rollcallmassfailure
+              runbook: docs/guides/troubleshooting.md#rollcallmassfailure
 
   - name: too few nodes, a small share, old failures and a stale gateway are no mass failure
     interval: 1m

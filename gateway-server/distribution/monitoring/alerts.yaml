@@ -13,7 +13,7 @@ groups:
           severity: critical
         annotations:
           summary: Prometheus cannot scrape any Rollcall gateway.
-          runbook: docs/guides/runbook.md#rollcallunavailable
+          runbook: docs/guides/troubleshooting.md#rollcallunavailable
 
       - alert: RollcallGatewayDown
         expr: up{job="rollcall"} == 0 and on (job) up{job="rollcall"} == 1
@@ -22,7 +22,7 @@ groups:
           severity: warning
         annotations:
           summary: Prometheus cannot scrape the gateway {{ $labels.instance }}, but other gateways are running.
-          runbook: docs/guides/runbook.md#rollcallgatewaydown
+          runbook: docs/guides/troubleshooting.md#rollcallgatewaydown
 
       - alert: RollcallStoreUnwritable
         expr: count by (job) (rollcall_store_writable{job="rollcall"} == 0)
@@ -31,7 +31,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value }} gateway(s) cannot store changes and refuse writes.'
-          runbook: docs/guides/runbook.md#rollcallstoreunwritable
+          runbook: docs/guides/troubleshooting.md#rollcallstoreunwritable
 
       # Failed calls are subtracted from the slow calls, because the gateway delays some refusals on purpose.
       - alert: RollcallSlowCalls
@@ -49,7 +49,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value | humanizePercentage }} of the calls to a method of {{ $labels.instance }} take over 0.5 s.'
-          runbook: docs/guides/runbook.md#rollcallslowcalls
+          runbook: docs/guides/troubleshooting.md#rollcallslowcalls
 
       - alert: RollcallHeapAlmostFull
         expr: jvm_gc_live_data_size_bytes{job="rollcall"} / (jvm_gc_max_data_size_bytes{job="rollcall"} > 0) > 0.85
@@ -58,7 +58,7 @@ groups:
           severity: warning
         annotations:
           summary: The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full after garbage collection.
-          runbook: docs/guides/runbook.md#rollcallheapalmostfull
+          runbook: docs/guides/troubleshooting.md#rollcallheapalmostfull
 
       - alert: RollcallFileDescriptorsLow
         expr: process_files_open_files{job="rollcall"} / process_files_max_files{job="rollcall"} > 0.8
@@ -67,7 +67,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
-          runbook: docs/guides/runbook.md#rollcallfiledescriptorslow
+          runbook: docs/guides/troubleshooting.md#rollcallfiledescriptorslow
 
   # RollcallAlarm covers every type that the other two alarm rules do not name, including types of later versions.
   # The exception is ca_expired, which RollcallAllCasExpired replaces.
@@ -84,7 +84,7 @@ groups:
           severity: critical
         annotations:
           summary: The alarm {{ $labels.type }} ({{ $labels.namespace }}) is active on {{ $value }} gateway(s).
-          runbook: docs/guides/runbook.md#rollcallcriticalalarm
+          runbook: docs/guides/troubleshooting.md#rollcallcriticalalarm
 
       - alert: RollcallAlarm
         expr: |
@@ -98,7 +98,7 @@ groups:
           severity: warning
         annotations:
           summary: The alarm {{ $labels.type }} ({{ $labels.namespace }}) is active on {{ $value }} gateway(s).
-          runbook: docs/guides/runbook.md#rollcallalarm
+          runbook: docs/guides/troubleshooting.md#rollcallalarm
 
       # The gateway raises these alarms relative to each credential's lifetime. A fixed threshold on the expiry metrics
       # would always fire for short-lived credentials.
@@ -109,7 +109,7 @@ groups:
           severity: warning
         annotations:
           summary: Credentials of {{ $labels.namespace }} are overdue for renewal (alarm {{ $labels.type }}).
-          runbook: docs/guides/runbook.md#rollcallcredentialsexpiring
+          runbook: docs/guides/troubleshooting.md#rollcallcredentialsexpiring
 
       # After a rotation, the old CA expires harmlessly. Only the CA that expires last matters.
       - alert: RollcallAllCasExpired
@@ -119,7 +119,7 @@ groups:
           severity: critical
         annotations:
           summary: Every CA in {{ $labels.setting }} ({{ $labels.namespace }}) has expired.
-          runbook: docs/guides/runbook.md#rollcallallcasexpired
+          runbook: docs/guides/troubleshooting.md#rollcallallcasexpired
 
   - name: rollcall-tenants
     rules:
@@ -141,7 +141,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value }} nodes of {{ $labels.namespace }} have stopped sending heartbeats.'
-          runbook: docs/guides/runbook.md#rollcallmassfailure
+          runbook: docs/guides/troubleshooting.md#rollcallmassfailure
 
       # The metric is 0 for a cluster that reports no terms, and for nodes that are only listed.
       - alert: RollcallNoLeader
@@ -156,7 +156,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.namespace }} has active nodes, but has lost its leader.'
-          runbook: docs/guides/runbook.md#rollcallnoleader
+          runbook: docs/guides/troubleshooting.md#rollcallnoleader
 
       # Handshake failures that a port scanner causes, such as certificate_missing, are not counted. Neither are
       # TOKEN_EXPIRED and CERTIFICATE_REQUIRED, with which the gateway closes streams even after a timely renewal.
@@ -176,7 +176,7 @@ groups:
           severity: warning
         annotations:
           summary: Callers are refused {{ $value | printf "%.1f" }} times per second with the reason {{ $labels.reason }}.
-          runbook: docs/guides/runbook.md#rollcallcredentialsrefused
+          runbook: docs/guides/troubleshooting.md#rollcallcredentialsrefused
 
       - alert: RollcallQuotaReached
         expr: |
@@ -188,7 +188,7 @@ groups:
           severity: warning
         annotations:
           summary: Calls have been refused with the reason {{ $labels.reason }} for 15 minutes.
-          runbook: docs/guides/runbook.md#rollcallquotareached
+          runbook: docs/guides/troubleshooting.md#rollcallquotareached
 
   - name: rollcall-gateway-cluster
     rules:
@@ -200,7 +200,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value }} of 64 slots have no owner, so their namespaces cannot write or renew leases.'
-          runbook: docs/guides/runbook.md#rollcallslotswithoutowner
+          runbook: docs/guides/troubleshooting.md#rollcallslotswithoutowner
 
       - alert: RollcallFrequentFailovers
         expr: max by (job) (changes(rollcall_cluster_slot_takeovers_total{job="rollcall", cause="failover"}[1h])) >= 3
@@ -208,4 +208,4 @@ groups:
           severity: warning
         annotations:
           summary: A gateway has taken over from a failed gateway {{ $value }} times within an hour.
-          runbook: docs/guides/runbook.md#rollcallfrequentfailovers
+          runbook: docs/guides/troubleshooting.md#rollcallfrequentfailovers

@@ -1,4 +1,4 @@
-"""Reads and writes the credentials directory of an enrolled node (docs/reference/enrollment-protocol.md).
+"""Reads and writes the credentials directory of an enrolled node (docs/reference/protocol.md#enrollment).
 
 Several processes, also of the Java client, may renew one directory concurrently. They need no lock: each writes its own
 ``issued-…`` directory and then replaces the link ``current``, and any of the results is valid.

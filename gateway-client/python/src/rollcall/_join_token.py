@@ -1,4 +1,4 @@
-"""Parses join tokens, whose format is defined in docs/reference/enrollment-protocol.md."""
+"""Parses join tokens, whose format is defined in docs/reference/protocol.md#enrollment."""
 
 import base64
 import re

@@ -63,30 +63,25 @@ public final class ConsoleAudit {
         WRONG_PASSWORD,
         /** The one-time password is correct, but has expired. */
         PASSWORD_EXPIRED,
-        /** The client must wait, because too many of its attempts have failed. */
+        /** Too many of the client's attempts have failed. */
         TOO_MANY_ATTEMPTS,
-        /** The gateway is already checking as many passwords as it can. */
+        /** The gateway is checking too many passwords. */
         TOO_BUSY,
         /** The API token is unknown or has expired. */
         UNKNOWN_TOKEN,
-        /**
-         * The OIDC provider did not sign the user in, its response cannot be trusted, or the browser has no matching
-         * sign-in attempt.
-         */
+        /** The OIDC sign-in failed, or its response cannot be trusted. */
         OIDC_REFUSED,
-        /**
-         * The user signed in at the OIDC provider, but does not belong to any group that is mapped to a console role.
-         */
+        /** None of the user's OIDC groups has a role. */
         NO_ROLE,
-        /** The request was sent by a page on another site, which may be a CSRF attack. */
+        /** A page on another site sent the request. */
         CROSS_ORIGIN,
-        /** The submitted form's CSRF token does not match the user's session. */
+        /** The form's CSRF token does not match the session. */
         CSRF_TOKEN_MISMATCH,
         /** The user's role does not permit the request. */
         FORBIDDEN,
         /** The user has repeated the action too often. */
         TOO_MANY_ACTIONS,
-        /** The action was written to the audit log, but its execution then failed. */
+        /** The action was permitted and recorded, but then failed. */
         FAILED
     }
 

@@ -19,8 +19,11 @@ class CheckoutReferencesTest {
             ".*/(src/test|tests)/.*",
             "(.*/)?pom\\.xml",
             "(README|CHANGELOG|CONTRIBUTING|SECURITY)\\.md",
-            "docs/integrations/gossip-learning\\.md",
-            "docs/(getting-started|architecture|guarantees|packaging|performance|threat-model)\\.md"));
+            "docs/integrations/training\\.md",
+            "docs/(getting-started|architecture|guarantees|performance|threat-model)\\.md"));
+
+    /** The one step that an operator performs in a checkout. */
+    private static final String RELEASE_BUILD = "docs/guides/production.md: scripts/package";
 
     @Test
     void messagesConsolePagesAndGuides_doNotReferToTheCheckout() throws IOException {
@@ -35,6 +38,7 @@ class CheckoutReferencesTest {
                         .lines()
                         .filter(CHECKOUT_ONLY.asPredicate())
                         .map(line -> file.name() + ": " + line.strip())))
+                .filteredOn(line -> !line.startsWith(RELEASE_BUILD))
                 .as("lines that should name an installed program, such as 'rollcall-gateway backup'")
                 .isEmpty();
     }

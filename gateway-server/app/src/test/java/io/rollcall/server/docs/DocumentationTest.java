@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
  */
 class DocumentationTest {
     private static final int MAX_README_WORDS = 900;
+    private static final int MAX_PAGES = 30;
+    private static final int MAX_WORDS = 45_000;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
@@ -94,6 +96,19 @@ class DocumentationTest {
     void readme_staysShort() throws IOException {
         assertThat(Files.readString(Checkout.path("README.md")).split("\\s+", -1).length)
                 .isLessThanOrEqualTo(MAX_README_WORDS);
+    }
+
+    @Test
+    void manual_staysShort() {
+        List<SourceFile> pages = filesEndingWith(".md")
+                .filter(page -> page.name().startsWith("docs/"))
+                .toList();
+
+        assertThat(pages.size()).isBetween(1, MAX_PAGES);
+        assertThat(pages.stream()
+                        .mapToInt(page -> page.text().split("\\s+", -1).length)
+                        .sum())
+                .isLessThanOrEqualTo(MAX_WORDS);
     }
 
     private static Stream<SourceFile> filesEndingWith(String suffix) {

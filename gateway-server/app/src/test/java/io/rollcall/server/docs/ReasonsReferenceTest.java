@@ -35,10 +35,9 @@ class ReasonsReferenceTest {
 
     @Test
     void handshakeFailures_areDocumented() throws IOException {
-        StringBuilder table = new StringBuilder(header("Reason", "Audited", "Meaning"));
+        StringBuilder table = new StringBuilder(header("Reason", "Meaning"));
         for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
-            table.append(row(
-                    "`" + reason.label() + "`", reason.isCertificateFailure() ? "Yes" : "No", javadoc(CORE, reason)));
+            table.append(row("`" + reason.label() + "`", javadoc(CORE, reason)));
         }
         GeneratedDocs.check("docs/reference/errors.md", "handshake failures", table.toString());
     }
@@ -54,7 +53,7 @@ class ReasonsReferenceTest {
 
     @Test
     void alarmTypes_areDocumented() throws IOException {
-        StringBuilder table = new StringBuilder(header("Type", "Meaning"));
+        StringBuilder table = new StringBuilder(header("Type", "Problem and remedy"));
         for (AlarmType type : AlarmType.values()) {
             table.append(row("`" + type.name().toLowerCase(Locale.ROOT) + "`", javadoc(CORE, type)));
         }

@@ -116,7 +116,7 @@ final class EtcdMaintenance {
                     "etcd has no space left",
                     "writes are refused and no gateway can join, but reads and heartbeats continue",
                     "compact etcd, defragment every etcd member, then disarm etcd's NOSPACE alarm"
-                            + " (see docs/guides/gateway-failures.md)");
+                            + " (see docs/guides/troubleshooting.md)");
             alarms.raiseIf(
                     !isDev && !warning.isEmpty() && etcd.members() > 1,
                     AlarmType.ETCD_VERSION,

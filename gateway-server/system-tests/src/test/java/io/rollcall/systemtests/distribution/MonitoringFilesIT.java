@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the alert rules and the dashboard with promtool, and compares the rules with the runbook. */
 class MonitoringFilesIT {
-    private static final String RUNBOOK = "docs/guides/runbook.md";
+    private static final String RUNBOOK = "docs/guides/troubleshooting.md";
     private static final Pattern TYPE_MATCHER = Pattern.compile("type([=!])~\"(.*)\"");
 
     private static String promtool(String command, Path file) throws Exception {
@@ -33,10 +33,12 @@ class MonitoringFilesIT {
         }
     }
 
-    /** Returns the runbook's sections by their heading. */
+    /** Returns the sections about alerts, which end the page, by their heading. */
     private static Map<String, String> runbook() throws IOException {
         Map<String, String> sections = new LinkedHashMap<>();
-        List<String> parts = List.of(Files.readString(Checkout.path(RUNBOOK)).split("\n## "));
+        String page = Files.readString(Checkout.path(RUNBOOK));
+        String alerts = page.substring(page.indexOf("\n## Alerts\n"));
+        List<String> parts = List.of(alerts.split("\n### "));
         parts.stream().skip(1).forEach(section -> sections.put(section.substring(0, section.indexOf('\n')), section));
         return sections;
     }
@@ -79,14 +81,16 @@ class MonitoringFilesIT {
             assertThat(rule.at("/annotations/runbook").asText())
                     .isEqualTo(RUNBOOK + "#" + name(rule).toLowerCase(Locale.ROOT));
             assertThat(runbook.get(name(rule)))
-                    .contains("**Meaning.**", "**Impact.**", "**Diagnosis.**", "**Action.**");
+                    .as("an explanation, followed by an action")
+                    .containsPattern("(?s)\n\n\\w.+\n\n\\*\\*Action\\.\\*\\* \\S");
         }
     }
 
     @Test
-    void everyAlarmType_causesExactlyOneAlert_whoseSectionHasAdvice() throws IOException {
+    void everyAlarmType_causesExactlyOneAlert_whoseSectionLinksToAdvice() throws IOException {
         List<JsonNode> rules = MonitoringFiles.rules();
         Map<String, String> runbook = runbook();
+        String reference = Files.readString(Checkout.path("docs/reference/metrics.md"));
 
         // One expired CA is harmless, and RollcallAllCasExpired reports the last one.
         for (AlarmType alarm : EnumSet.complementOf(EnumSet.of(AlarmType.CA_EXPIRED))) {
@@ -94,9 +98,10 @@ class MonitoringFilesIT {
             List<JsonNode> matching =
                     rules.stream().filter(rule -> selectsAlarm(rule, type)).toList();
             assertThat(matching).as("the rules for %s", type).hasSize(1);
-            assertThat(runbook.get(name(matching.get(0))))
-                    .as("a table row for %s in %s", type, RUNBOOK)
-                    .containsPattern("(?m)^\\| [^|]*`" + type + "`");
+            assertThat(runbook.get(name(matching.get(0)))).contains("(../reference/metrics.md#alarms)");
+            assertThat(reference)
+                    .as("a table row for %s, with a second sentence for the remedy", type)
+                    .containsPattern("(?m)^\\| `" + type + "` \\| .+\\. [A-Z]");
         }
     }
 

@@ -44,6 +44,7 @@ class EnrollmentGuideIT extends HostGuideFixture {
 
         neighbor.awaitHeartbeat(neighbor.client());
         assertThat(neighbor.registrations()).hasSize(1);
-        assertThat(skippedBlocks()).isEmpty();
+        // ProductionGuideIT runs these two blocks.
+        assertThat(skippedBlocks()).containsOnly("add-gateway-ca", "switch-gateway-ca");
     }
 }

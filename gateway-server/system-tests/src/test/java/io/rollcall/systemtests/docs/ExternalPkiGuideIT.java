@@ -17,13 +17,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/guides/external-pki.md. */
+/** Follows the instructions for a host in docs/guides/identity.md. */
 @Tag("long")
 class ExternalPkiGuideIT extends HostGuideFixture {
     private ProductionPki pki;
 
     ExternalPkiGuideIT() {
-        super("external-pki.md");
+        super("identity.md", "Run the gateway on a host");
     }
 
     @Test

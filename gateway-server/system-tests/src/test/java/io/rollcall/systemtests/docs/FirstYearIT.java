@@ -177,7 +177,7 @@ class FirstYearIT extends HostGuideFixture {
         administerAt(SECOND);
     }
 
-    /** enrollment.md, "Change the gateways' addresses". */
+    /** production.md, "Change the gateways' addresses". */
     private void rename() throws Exception {
         setDns(Map.of(SECOND, 2, RENAMED, 2));
         set("public-addresses", SECOND + ", " + RENAMED);
@@ -189,9 +189,9 @@ class FirstYearIT extends HostGuideFixture {
         fleet.awaitFiles("enrollment.json", json -> assertThat(json).doesNotContain(SECOND));
     }
 
-    /** production.md, "Rotate a CA". The clock does not move, so no step can happen on its schedule. */
+    /** enrollment.md, both CA rotations. The clock does not move, so no step can happen on its schedule. */
     private void rotateBothCas() throws Exception {
-        run("rotate-tenant-ca");
+        run("rotate");
         run("add-gateway-ca");
         String newCa = Files.readString(home().resolve("new-ca/ca.pem"));
         run("admin-json");

@@ -10,12 +10,11 @@ import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.GuideText;
 import io.rollcall.systemtests.harness.MemberNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,21 +54,26 @@ abstract class HostGuideFixture {
 
     private final Set<String> executed = new HashSet<>();
     private final Map<String, String> ownBlocks;
-    private final Map<String, String> productionBlocks = blocksOf("production.md");
+    private final Map<String, String> sharedBlocks = Stream.of("production.md", "enrollment.md", "backup.md")
+            .flatMap(guide -> blocksOf(guide).entrySet().stream())
+            .collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    /** @param guide the guide to follow. A block that it lacks is taken from the production guide. */
+    /** @param guide the guide to follow. A block that it lacks comes from the production, enrollment or backup guide. */
     HostGuideFixture(String guide) {
         ownBlocks = blocksOf(guide);
     }
 
+    /** Follows only one section of a guide. */
+    HostGuideFixture(String guide, String heading) {
+        ownBlocks = parseBlocks(GuideText.section(guide, heading));
+    }
+
     private static Map<String, String> blocksOf(String guide) {
-        try {
-            return BLOCK.matcher(Files.readString(Checkout.path("docs/guides/" + guide)))
-                    .results()
-                    .collect(toMap(block -> block.group(1), block -> block.group(2)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return parseBlocks(GuideText.page(guide));
+    }
+
+    private static Map<String, String> parseBlocks(String text) {
+        return BLOCK.matcher(text).results().collect(toMap(block -> block.group(1), block -> block.group(2)));
     }
 
     @BeforeEach
@@ -100,6 +105,12 @@ abstract class HostGuideFixture {
 
     List<String> skippedBlocks() {
         return ownBlocks.keySet().stream()
+                .filter(name -> !executed.contains(name))
+                .toList();
+    }
+
+    List<String> skippedBlocks(String guide) {
+        return blocksOf(guide).keySet().stream()
                 .filter(name -> !executed.contains(name))
                 .toList();
     }
@@ -146,7 +157,7 @@ abstract class HostGuideFixture {
     String script(String block) {
         executed.add(block);
         String script = ownBlocks
-                .getOrDefault(block, productionBlocks.get(block))
+                .getOrDefault(block, sharedBlocks.get(block))
                 .replace("VERSION", Distribution.VERSION)
                 .replace("-DATE", "-" + LocalDate.now())
                 .replace("host: 0.0.0.0", LOCAL_SETTINGS)

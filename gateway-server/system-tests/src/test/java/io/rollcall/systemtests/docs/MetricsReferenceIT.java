@@ -56,6 +56,11 @@ class MetricsReferenceIT {
                 .filter(label -> !label.equals("le")) // Every histogram has this label for its buckets.
                 .map(label -> "`" + label + "`")
                 .collect(joining(", "));
-        return row("`" + metric.group(1) + "`", metric.group(3), labels, metric.group(2));
+        return row("`" + metric.group(1) + "`", metric.group(3), labels, summary(metric.group(1), metric.group(2)));
+    }
+
+    private static String summary(String name, String help) {
+        // Micrometer gives the maximum the same help text as its histogram.
+        return name.endsWith("_max") ? "Longest recent duration." : help.replaceFirst("\\. .*", ".");
     }
 }

@@ -18,7 +18,10 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/guides/production.md, without OpenSSL, development credentials or the setting {@code dev}. */
+/**
+ * Follows docs/guides/production.md and the routine tasks of the enrollment and backup guides, without OpenSSL,
+ * development credentials or the setting {@code dev}.
+ */
 @Tag("long")
 class ProductionGuideIT extends HostGuideFixture {
     private static final Pattern JOIN_TOKEN = Pattern.compile("rollcall1\\.\\S+");
@@ -41,17 +44,20 @@ class ProductionGuideIT extends HostGuideFixture {
         MemberNode alpha = join(runFiveCommands());
         run("doctor");
         assertThat(run("check")).endsWith("The configuration is valid.");
-        MemberNode beta = join(enroll(run("add-tenant"), "beta-1"));
+        shell.run(script("create").replace("alpha", "beta"));
+        MemberNode beta = join(enroll(shell.run("rollcall token create beta"), "beta-1"));
         replaceAdminJson();
         revokeNode();
         rotateCas();
         backUpAndRestoreIntoAnEmptyDirectory();
         upgrade();
+        run("quota");
 
         assertThat(List.of(alpha, beta)).allSatisfy(node -> assertThat(node.registrations())
                 .as("the node kept its session throughout")
                 .hasSize(1));
-        assertThat(skippedBlocks()).containsOnly("debian", "user");
+        assertThat(skippedBlocks()).containsOnly("package", "image", "debian", "user");
+        assertThat(skippedBlocks("backup.md")).isEmpty();
     }
 
     /** With "sudo -u rollcall" in root's home directory, a backup must not end up in another directory. */
@@ -107,7 +113,7 @@ class ProductionGuideIT extends HostGuideFixture {
     private void revokeNode() throws Exception {
         Path credentials = enroll(shell.run("rollcall token create alpha"), "alpha-2");
         try (MemberNode revoked = register(credentials)) {
-            run("revoke");
+            shell.run(script("revoke").replace("alpha 1", "alpha 2"));
             await("the open connection to close").untilAsserted(() -> assertThatThrownBy(revoked.client()::nodes)
                     .isInstanceOf(GatewayException.class));
         }
@@ -116,7 +122,7 @@ class ProductionGuideIT extends HostGuideFixture {
     }
 
     private void rotateCas() throws Exception {
-        run("rotate-tenant-ca");
+        run("rotate");
         run("add-gateway-ca");
         run("admin-json");
         Path newCa = Files.copy(shell.home().resolve("new-ca/ca.pem"), root.resolve("new-ca.pem"));

@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Stands in for an organization's CAs and token issuers, and writes the files that external-pki.md expects. Unlike
+ * Stands in for an organization's CAs and token issuers, and writes the files that identity.md expects. Unlike
  * development credentials, these are accepted without the setting {@code dev}.
  */
 final class ProductionPki {

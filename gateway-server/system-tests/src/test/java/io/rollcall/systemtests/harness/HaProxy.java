@@ -19,11 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs a real HAProxy with the configuration from docs/guides/load-balancers.md. {@code scripts/test} downloads
+ * Runs a real HAProxy with the configuration from docs/guides/gateway-clusters.md. {@code scripts/test} downloads
  * Debian's HAProxy package.
  */
 public final class HaProxy implements AutoCloseable {
-    private static final Path DOCUMENT = Checkout.path("docs/guides/load-balancers.md");
+    private static final Path DOCUMENT = Checkout.path("docs/guides/gateway-clusters.md");
     private static final Pattern CONFIGURATION =
             Pattern.compile("^```haproxy\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests nodes that connect to the gateway through a real HAProxy, configured as in docs/guides/load-balancers.md.
+ * Tests nodes that connect to the gateway through a real HAProxy, configured as in docs/guides/gateway-clusters.md.
  * {@code scripts/test} downloads Debian's HAProxy package.
  */
 class BalancerIT {

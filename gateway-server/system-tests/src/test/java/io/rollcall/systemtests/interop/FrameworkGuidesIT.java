@@ -24,13 +24,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Builds the example of each guide in docs/integrations as a separate Maven project, and runs two members. A guide has
+ * Builds each example in docs/integrations/jvm.md as a separate Maven project, and runs two members. Its section has
  * one block with the dependencies and one with the program. A block with a file name after its language is a resource.
  *
  * <p>Maven may download libraries here, because an example resolves other versions than Rollcall's own build.
  */
 @Tag("long")
 class FrameworkGuidesIT {
+    private static final Path GUIDE = Checkout.path("docs/integrations/jvm.md");
     private static final Pattern DEPENDENCIES = Pattern.compile("(?s)```xml\n(<dependency>.*?)```");
     private static final Pattern PROGRAM = Pattern.compile("(?s)```java\n(.*?public (?:final )?class (\\w+).*?)```");
     private static final Pattern RESOURCE = Pattern.compile("(?s)```\\w+ (\\S+)\n(.*?)```");
@@ -44,20 +45,20 @@ class FrameworkGuidesIT {
     @BeforeAll
     static void installAdapters(@TempDir Path shared) throws Exception {
         maven = new ExternalMaven(shared);
-        maven.install(read("README"));
+        maven.install(Files.readString(GUIDE));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "jgroups", "hazelcast", "pekko"})
     void theExampleOfAGuide_formsAClusterOfTwoMembers(String framework) throws Exception {
-        assertFormsACluster(framework, read(framework));
+        assertFormsACluster(framework, section(framework));
     }
 
     @ParameterizedTest
     @CsvSource({"ratis, 3.3.0, 3.2.0", "jgroups, 5.5.7, 5.3.13", "hazelcast, 5.7.0, 5.3.8", "pekko, 1.7.0, 1.0.3"})
     void theOldestSupportedVersion_formsACluster(String framework, String current, String oldest) throws Exception {
         // JGroups 5.3.13 lacks this attribute of its transport.
-        String guide = read(framework).replace("enable_suspect_events=\"true\"", "");
+        String guide = section(framework).replace("enable_suspect_events=\"true\"", "");
 
         assertFormsACluster(framework, withVersion(guide, current, oldest));
     }
@@ -65,7 +66,7 @@ class FrameworkGuidesIT {
     @ParameterizedTest
     @ValueSource(strings = {"3.0.1", "3.1.3"})
     void anOlderRatis_isRefusedBeforeTheNodeRegisters(String version) throws Exception {
-        String guide = withVersion(read("ratis"), "3.3.0", version);
+        String guide = withVersion(section("ratis"), "3.3.0", version);
         String classPath = build(guide);
 
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("gateway"));
@@ -125,8 +126,10 @@ class FrameworkGuidesIT {
         }
     }
 
-    private static String read(String page) throws IOException {
-        return Files.readString(Checkout.path("docs/integrations/" + page + ".md"));
+    /** Returns the guide's section about a framework. */
+    static String section(String framework) throws IOException {
+        Pattern section = Pattern.compile("(?ims)^## (?:Apache )?" + framework + "$(.*?)(?=^## |\\z)");
+        return find(section, Files.readString(GUIDE)).group(1);
     }
 
     private void write(String name, String text) throws IOException {

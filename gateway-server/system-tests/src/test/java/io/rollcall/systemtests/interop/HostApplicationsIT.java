@@ -43,6 +43,7 @@ class HostApplicationsIT {
     private static final Pattern BOM = Pattern.compile("(?s)<dependencyManagement>.*?</dependencyManagement>");
     private static final Pattern CLIENT = Pattern.compile("(?s)\n<dependencies>(.*?)</dependencies>");
     private static final Pattern DEPENDENCIES = Pattern.compile("(?s)```xml\\s+(<dependency>.*?)```");
+    private static final Pattern SPRING_CLASS = Pattern.compile("(?s)```java RollcallConfiguration.java\n(.*?)```");
 
     private static final String SPRING_BOOT = """
             <parent>
@@ -85,9 +86,14 @@ class HostApplicationsIT {
     @Test
     void aSpringBootApplication_registers_andItsWebServerResponds() throws Exception {
         String webFlux = dependency("org.springframework.boot", "spring-boot-starter-webflux", "4.1.3");
+        String configuration = find(SPRING_CLASS, guide("guides/clients")).group(1);
+        Path sources = Files.createDirectories(project.resolve("src/main/java/host"));
+        Files.writeString(sources.resolve("RollcallConfiguration.java"), "package host;\n" + configuration);
         build("WebHost", SPRING_BOOT + dependencies(client() + webFlux), SPRING_BOOT_PLUGIN);
+        String credentials = "-Drollcall.credentials=" + namespace.nodeDirectory(1);
+        String targets = "-Drollcall.targets=" + GATEWAY.gateway().target();
 
-        try (ChildProcess host = start("-jar", project + "/target/node-1.jar")) {
+        try (ChildProcess host = start(credentials, targets, "-jar", project + "/target/node-1.jar")) {
             host.awaitLine("registered");
             HttpRequest request = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + nodes().get(0).port()))
@@ -143,8 +149,9 @@ class HostApplicationsIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAdapterAndTheXdsCredentials_workTogether_inEitherOrder(boolean isAdapterFirst) throws Exception {
-        String adapter = find(DEPENDENCIES, guide("integrations/jgroups")).group(1);
-        String xds = find(DEPENDENCIES, guide("guides/xds")).group(1);
+        String jgroups = FrameworkGuidesIT.section("jgroups");
+        String adapter = find(DEPENDENCIES, jgroups).group(1);
+        String xds = find(DEPENDENCIES, guide("guides/service-discovery")).group(1);
         String own = Stream.of("grpc-services", "grpc-stub", "grpc-protobuf")
                 .map(name -> dependency("io.grpc", name, "1.85.1"))
                 .reduce("", String::concat);

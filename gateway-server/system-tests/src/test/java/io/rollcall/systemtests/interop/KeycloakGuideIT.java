@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs two Keycloak servers with the recipe in docs/integrations/keycloak.md and the released jars. */
+/** Runs two Keycloak servers with the recipe in docs/integrations/jvm.md and the released jars. */
 @Tag("long")
 class KeycloakGuideIT {
     private static final Pattern CONFIGURATION = Pattern.compile("(?s)`(conf/\\S+)`:\\s+```xml\n(.*?)```");
@@ -50,7 +50,7 @@ class KeycloakGuideIT {
 
     @Test
     void twoServers_formOneCluster_andEachExitsWhenItIsFenced() throws Exception {
-        String guide = Files.readString(Checkout.path("docs/integrations/keycloak.md"));
+        String guide = Files.readString(Checkout.path("docs/integrations/jvm.md"));
         install(guide);
         try (InProcessGateway gateway = InProcessGateway.start(
                         dir.resolve("gateway"), "--bootstrap-policy=when-empty", "--heartbeat-interval=5s");

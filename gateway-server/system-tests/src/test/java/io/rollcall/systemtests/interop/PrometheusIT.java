@@ -34,11 +34,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a real Prometheus, configured as in docs/guides/prometheus.md, discovers nodes and scrapes their metrics.
+ * Tests that a real Prometheus, configured as in docs/guides/service-discovery.md, discovers and scrapes nodes.
  * {@code scripts/test} downloads Debian's Prometheus package.
  */
 class PrometheusIT {
-    private static final Path DOCUMENT = Checkout.path("docs/guides/prometheus.md");
+    private static final Path DOCUMENT = Checkout.path("docs/guides/service-discovery.md");
     private static final Pattern CONFIGURATION =
             Pattern.compile("^```yaml\n(scrape_configs:.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Map<String, String> ALL_ARE_UP = Map.of("1", "1", "2", "1", "3", "1");

@@ -32,11 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests gRPC's own xDS clients for Java, Node.js and Python. The clients are set up with the commands from
- * docs/guides/xds.md, and call a real service on each node. Meanwhile, nodes join and leave, the leader changes, and
- * the gateway restarts.
+ * docs/guides/service-discovery.md, and call a real service on each node. Meanwhile, nodes join and leave, the leader
+ * changes, and the gateway restarts.
  */
 class XdsClientsIT {
-    private static final Path DOCUMENT = Checkout.path("docs/guides/xds.md");
+    private static final Path DOCUMENT = Checkout.path("docs/guides/service-discovery.md");
     /** The timeout for a client's first call, which includes installing and compiling the client. */
     private static final Duration FIRST_CALL_TIMEOUT = Duration.ofSeconds(400);
 
@@ -57,7 +57,7 @@ class XdsClientsIT {
     /**
      * An xDS client under test.
      *
-     * @param tag the label that marks this client's shell code blocks in docs/guides/xds.md. The label follows
+     * @param tag the label that marks this client's shell code blocks in the guide. The label follows
      *     {@code sh} on each block's opening line.
      * @param userAgent the prefix of the client's user-agent header
      */

@@ -11,9 +11,9 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GuideText;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("long")
 class IdentityDocumentIT {
-    private static final Path DOCUMENT = Checkout.path("docs/guides/identity.md");
+    private static final String GUIDE = "identity.md";
 
     @TempDir
     private Path dir;
@@ -75,13 +75,13 @@ class IdentityDocumentIT {
         }
 
         run(script("sh rotate"), workDir);
-        assertThat(filesOfTheExternalPkiGuide()).isNotEmpty().allSatisfy(file -> assertThat(workDir.resolve(file))
+        assertThat(filesThatLaterSectionsNeed()).isNotEmpty().allSatisfy(file -> assertThat(workDir.resolve(file))
                 .exists());
     }
 
-    private static List<String> filesOfTheExternalPkiGuide() throws IOException {
+    private static List<String> filesThatLaterSectionsNeed() {
         return Pattern.compile("~/credentials/([\\w/.]+)")
-                .matcher(Files.readString(DOCUMENT.resolveSibling("external-pki.md")))
+                .matcher(GuideText.page(GUIDE))
                 .results()
                 .map(path -> path.group(1))
                 .toList();
@@ -94,10 +94,10 @@ class IdentityDocumentIT {
                 .build();
     }
 
-    /** Returns the guide's code blocks whose opening fence is labeled {@code tag}, as one shell script. */
-    private static String script(String tag) throws IOException {
+    /** Returns the OpenSSL code blocks whose opening fence is labeled {@code tag}, as one shell script. */
+    private static String script(String tag) {
         return Pattern.compile("^```" + tag + "\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE)
-                .matcher(Files.readString(DOCUMENT))
+                .matcher(GuideText.section(GUIDE, "Create credentials with OpenSSL"))
                 .results()
                 .map((MatchResult block) -> block.group(1))
                 .collect(Collectors.joining());

@@ -20,7 +20,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the two routes that are specified in {@code docs/reference/enrollment-protocol.md}. */
+/** Serves the two routes that are specified in {@code docs/reference/protocol.md#enrollment}. */
 final class EnrollmentRoutes {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentRoutes.class);
 

@@ -24,20 +24,18 @@ final class ClusterMetrics {
                 .register(meters);
         for (Takeovers.Cause cause : Takeovers.Cause.values()) {
             FunctionCounter.builder("rollcall.cluster.slot.takeovers", cluster, it -> it.takeovers(cause))
-                    .description(
-                            "Total number of slots that this gateway has taken over from another gateway, by cause:"
-                                    + " handover (that gateway released the slot) or failover (it lost its etcd lease).")
+                    .description("Total number of slots taken over, by cause: handover or failover. In a failover, the"
+                            + " previous owner lost its etcd lease.")
                     .tag("cause", label(cause))
                     .register(meters);
         }
         Gauge.builder("rollcall.cluster.replica.lag", () -> freshness.age().toMillis() / 1000.0)
-                .description("Time since this gateway's copy of the shared state was last known to be up to date, in"
-                        + " seconds. The value is 0 while etcd has confirmed the copy within the last few seconds.")
+                .description("Age of this gateway's state in seconds while it is stale, and otherwise 0.")
                 .baseUnit("seconds")
                 .register(meters);
         Gauge.builder("rollcall.cluster.replica.behind", () -> freshness.isBehind() ? 1 : 0)
-                .description("Whether this gateway's copy of the shared state is stale and lacks a change that a peer"
-                        + " has (1) or not (0). The gateway refuses to serve while this is 1.")
+                .description("Whether this gateway is stale and lacks a change that a peer has (1) or not (0). The"
+                        + " gateway refuses to serve while this is 1.")
                 .register(meters);
         Map<String, Timer> etcdTimers = new ConcurrentHashMap<>();
         cluster.timeEtcdRequests(method -> {
@@ -59,9 +57,8 @@ final class ClusterMetrics {
     static void register(MeterRegistry meters, PeerStatistics peers) {
         for (PeerStatistics.CallType type : PeerStatistics.CallType.values()) {
             FunctionCounter.builder("rollcall.cluster.forwarded.calls", peers, it -> it.forwarded(type))
-                    .description(
-                            "Total number of calls that this gateway has forwarded to the owner of their namespace,"
-                                    + " including retries, by type: write, heartbeat or console_action.")
+                    .description("Total number of calls forwarded to other gateways, by type: write, heartbeat or"
+                            + " console_action. Retries are included.")
                     .tag("type", label(type))
                     .register(meters);
         }

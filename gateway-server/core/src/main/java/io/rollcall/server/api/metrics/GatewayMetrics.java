@@ -105,22 +105,21 @@ public final class GatewayMetrics implements AutoCloseable {
                 .register(meters);
         this.nodeGauge = MultiGauge.builder("rollcall.nodes")
                 .description(
-                        "Number of listed nodes, by status: active, suspected (heartbeats are missing, but the lease"
-                                + " has not expired) or failed (the lease has expired). Joining nodes and nodes that are not"
-                                + " leader-eligible are included.")
+                        "Number of listed nodes, by status: active, suspected or failed. Joining nodes and nodes that"
+                                + " are not leader-eligible are included.")
                 .register(meters);
         this.namespaceGauges = List.of(
                 new NamespaceGauge(
                         "rollcall.connections",
-                        "Number of connections that the namespace's clients have open to this gateway.",
+                        "Number of open connections to this gateway.",
                         namespace -> connections.count(namespace.name())),
                 new NamespaceGauge(
                         "rollcall.token.keys",
-                        "Number of keys in the namespace's key set that are used to verify tokens.",
+                        "Number of usable keys in the namespace's key set.",
                         namespace -> policies.usableKeyCount(namespace.name())),
                 new NamespaceGauge(
                         "rollcall.token.keys.ignored",
-                        "Number of keys in the namespace's key set that are ignored. The log and the audit log give the"
+                        "Number of ignored keys in the namespace's key set. The log and the audit log give the"
                                 + " reasons.",
                         namespace -> policies.ignoredKeyCount(namespace.name())),
                 gauge(
@@ -132,10 +131,8 @@ public final class GatewayMetrics implements AutoCloseable {
                         "Current epoch of the namespace. It increases with each reset, when an unconfirmed bootstrap node is"
                                 + " lost, and when the policy when-empty starts a new cluster.",
                         state -> state.bootstrap().epoch()),
-                gauge(
-                        "rollcall.term",
-                        "Highest Raft term reported for the namespace in the current epoch.",
-                        state -> state.leader().term()),
+                gauge("rollcall.term", "Highest term reported in the current epoch.", state -> state.leader()
+                        .term()),
                 gauge(
                         "rollcall.leader.id",
                         "Node id of the namespace's current leader, or -1 if there is no leader.",
@@ -146,7 +143,7 @@ public final class GatewayMetrics implements AutoCloseable {
                         state -> state.isLeaderMissing() ? 1 : 0),
                 new NamespaceGauge(
                         "rollcall.xds.streams",
-                        "Number of xDS streams that the namespace's clients have open to this gateway.",
+                        "Number of open xDS streams to this gateway.",
                         namespace -> xds.status(namespace.name()).streams()),
                 new NamespaceGauge(
                         "rollcall.xds.nodes.excluded",
@@ -166,15 +163,15 @@ public final class GatewayMetrics implements AutoCloseable {
                 .register(meters);
         Gauge.builder("rollcall.audit.lost", audit, Audit::lost)
                 .description(
-                        "Number of audit events that were dropped because the queue was full. A dropped event is counted"
-                                + " only until its loss is reported in the audit log.")
+                        "Number of dropped audit events whose loss is not yet recorded. Events are dropped when the"
+                                + " queue is full.")
                 .register(meters);
         FunctionCounter.builder("rollcall.token.verifications", tokens, TokenCache::verifications)
                 .description("Total number of token signature verifications. Tokens found in a cache are not counted.")
                 .register(meters);
         for (Refusal reason : Refusal.values()) {
             FunctionCounter.builder("rollcall.refusals", audit, it -> it.refusals(reason))
-                    .description("Total number of refused calls, by the error reason returned to the caller.")
+                    .description("Total number of refused calls, by error reason.")
                     .tag("reason", reason.name())
                     .register(meters);
         }
@@ -189,13 +186,13 @@ public final class GatewayMetrics implements AutoCloseable {
                 .baseUnit("bytes")
                 .register(meters);
         Gauge.builder("rollcall.info", () -> 1)
-                .description("Always 1. The labels give the gateway version and the registry id.")
+                .description("Always 1, labeled with the gateway version and the registry id.")
                 .tags("version", Version.current(), "registry", registry.id())
                 .register(meters);
         Timer commits = LatencyHistogram.builder(
                         "rollcall.commit.duration",
-                        "Time taken to write a batch of changes to the audit log and the store, in seconds, including"
-                                + " failed attempts.")
+                        "Time taken to write a batch of changes to the audit log and the store. Failed attempts are"
+                                + " included.")
                 .register(meters);
         registry.storeHealth().onCommit(nanos -> commits.record(nanos, TimeUnit.NANOSECONDS));
         gcMetrics.bindTo(meters);
@@ -235,8 +232,7 @@ public final class GatewayMetrics implements AutoCloseable {
             results.put(reason.code(), all -> all.refused(reason));
         }
         results.forEach((result, count) -> FunctionCounter.builder("rollcall.enrollment.requests", counts, count)
-                .description("Total number of enrollments and renewals. The result is issued, or an error code of the"
-                        + " enrollment protocol.")
+                .description("Total number of enrollments and renewals, by result: issued, or an error code.")
                 .tag("result", result)
                 .register(meters));
     }

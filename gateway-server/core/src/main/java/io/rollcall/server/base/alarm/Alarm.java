@@ -30,192 +30,166 @@ public record Alarm(Subject subject, String problem, String consequence, String 
 
     /**
      * The alarm types. The {@code rollcall_alarm} metric uses the lowercase name of a constant as its {@code type}
-     * label.
+     * label. The comment on each constant is published in the documentation, and states the problem and its remedy.
      */
     public enum AlarmType {
-        /** The changed configuration file is invalid or unreadable. The previous configuration remains active. */
+        /**
+         * The changed configuration file is unusable. Fix the errors that {@code rollcall-gateway check-config} lists.
+         */
         CONFIGURATION,
-        /** The new server certificate is unusable, or would lock out nodes. The previous one remains active. */
+        /** The new server certificate is unusable, or would lock out nodes. Install a valid certificate and key. */
         CERTIFICATE,
-        /** console-certificate or console-key is invalid or unreadable. Nodes are not affected. */
+        /** console-certificate or console-key is unusable, which does not affect nodes. Fix the files. */
         CONSOLE_CERTIFICATE,
-        /** The gateway cannot renew its own certificates with tls-ca-key. They remain active until they expire. */
+        /**
+         * The gateway cannot renew its own certificates. Repair tls-ca and tls-ca-key, or make the data directory
+         * writable.
+         */
         CERTIFICATE_RENEWAL,
-        /** tls-certificate, console-certificate, peer-certificate or etcd-certificate has expired. Renew it. */
+        /** One of the gateway's certificates has expired, so new connections fail. Renew it. */
         CERTIFICATE_EXPIRED,
-        /** The changed file of the metrics-token setting cannot be used. The previous token remains valid. */
+        /** The changed metrics-token file is unusable. Write a token of at least 32 characters to it. */
         METRICS_TOKEN,
-        /**
-         * One of the gateway's certificates, a CRL, or the last valid CA in a file has less than a tenth of its
-         * lifetime left, and less than 30 days. Renew the file that the alarm names.
-         */
+        /** A gateway certificate, a CRL or the last valid CA in a file expires soon. Renew it, or rotate the CA. */
         EXPIRES_SOON,
-        /** An API token has less than a tenth of its lifetime left, and less than 30 days. Replace or remove it. */
+        /** An API token expires soon. Replace it. For admin.json, run {@code rollcall-gateway reset-admin-token}. */
         API_TOKENS,
-        /**
-         * Nodes still use a certificate or token that has less than a tenth of its lifetime left, and less than 30
-         * days, or have stopped responding because it expired. Renew their credentials.
-         */
+        /** Nodes use certificates or tokens that expire soon or have expired. Repair the job that renews them. */
         NODE_CREDENTIALS,
-        /**
-         * The new certificate, key, CA bundle or revocation list for connections between gateways is invalid or
-         * unreadable. The previous files remain active.
-         */
+        /** The changed peer-certificate, peer-key, peer-ca or peer-crl is unusable. Fix the file. */
         PEERS,
         /**
-         * A namespace's trust bundle, revocation list or JWKS file is invalid or unreadable. The last valid files
-         * remain active. If no valid files were ever loaded, the namespace is not served.
+         * A namespace's trust bundle, CRL or key set is unusable. Fix it. Without an earlier valid version, the
+         * namespace is not served.
          */
         TRUST_POLICY,
         /**
-         * The gateway's master key is missing, or does not decrypt the CAs of some managed namespaces. Their nodes
-         * cannot enroll or renew their credentials at this gateway.
+         * The master key is missing or wrong, so nodes cannot enroll or renew at this gateway. Restart it with the
+         * right key.
          */
         MASTER_KEY,
-        /** The changed file of the tls-ca setting cannot be used. Nodes receive the previous CA certificates. */
+        /** The changed tls-ca file is unusable. Fix it. */
         TLS_CA,
-        /** A namespace's active trust bundle, or peer-ca, contains an expired CA certificate. */
+        /** A trust bundle or peer-ca contains an expired CA. Renew or remove that CA. */
         CA_EXPIRED,
-        /** The gateway serves no namespace, because none is configured or none has valid trust files. */
+        /** The gateway serves no namespace. Create one, or check the other alarms and the store's settings. */
         NO_NAMESPACE_SERVED,
         /**
-         * A namespace's signing keys cannot be fetched from its JWKS URL. The last fetched keys remain valid for
-         * jwks-outage-tolerance. After that, the namespace's tokens are refused.
+         * A namespace's signing keys cannot be fetched. Restore the JWKS URL within jwks-outage-tolerance, after which
+         * tokens are refused.
          */
         TOKEN_KEYS,
         /**
-         * The signing keys for a namespace's Kubernetes rule cannot be fetched. The last fetched keys remain valid for
-         * jwks-outage-tolerance. After that, the namespace's pods cannot enroll or renew their credentials.
+         * The signing keys for a Kubernetes rule cannot be fetched. Restore access within jwks-outage-tolerance, after
+         * which pods cannot enroll or renew.
          */
         KUBERNETES_KEYS,
         /**
-         * A namespace's key set (JWKS) has no usable key, or contains a key that should have been kept secret. Tokens
-         * signed with the affected keys are refused.
+         * A namespace's key set has no usable key, or contains a secret key. Publish a valid set, and replace any
+         * exposed key.
          */
         KEY_SET,
         /**
-         * A certificate revocation list of a namespace, or in peer-crl, is out of date or is not signed by a trusted
-         * CA. Revocations may be missing.
+         * A CRL is outdated or not signed by a trusted CA, so revocations may be missing. Install a current CRL, or
+         * remove that of a removed CA.
          */
         REVOCATION_LIST,
         /**
-         * The audit log cannot be written. Writes and console actions are refused, while reads and heartbeats continue.
-         * In a gateway cluster, other gateways take over this gateway's namespaces.
+         * The audit log cannot be written, so writes are refused unless another gateway takes over. Free disk space, or
+         * repair the disk.
          */
         AUDIT_LOG,
         /**
-         * Part of the audit log is missing or has been modified. Run rollcall-gateway audit verify to find the
-         * first affected record.
+         * The audit log was damaged or tampered with. Keep a copy, run {@code rollcall-gateway audit verify}, and
+         * restart to clear the alarm.
          */
         AUDIT_BROKEN,
         /**
-         * The audit records of a namespace, or of the gateway itself, exceed their equal share of audit-max-size. The
-         * oldest of these records are deleted before audit-retention has elapsed.
+         * Audit records are being deleted early for lack of space. Stop the flood of events, or raise audit-max-size.
          */
         AUDIT_SHARE,
         /**
-         * A namespace's stored nodes or history cannot be read. The namespace is not served, and backups fail. Restore
-         * a backup, or delete the namespace.
+         * A namespace's data is damaged, so it is not served, and backups fail or include the damage. Restore a backup,
+         * or delete the namespace.
          */
         NAMESPACE_DAMAGED,
         /**
-         * A client reported a revision or an epoch that the registry never had. The store may have been restored to an
-         * earlier state, in which case acknowledged changes were lost.
+         * A client reported an unknown revision or epoch. If the store was restored, repeat the lost changes, above all
+         * revocations, and check for a second cluster.
          */
         ROLLED_BACK,
         /**
-         * The data in etcd is older than data that this gateway read earlier, for example because an etcd snapshot was
-         * restored. All gateways refuse writes until the restore is adopted.
+         * etcd has lost changes, so writes are refused. If it was restored on purpose, stop all gateways and run {@code
+         * rollcall-gateway adopt-restore}.
          */
         ETCD_ROLLED_BACK,
         /**
-         * An address in etcd-endpoints belongs to another etcd cluster than the one with which this gateway started.
-         * The gateway does not use that address.
+         * An endpoint belongs to another etcd cluster. Correct etcd-endpoints or DNS before the next restart. If etcd
+         * was restored, adopt the restore.
          */
         ETCD_CLUSTER_MISMATCH,
         /**
-         * This gateway cannot reach etcd, or etcd has no quorum. The gateway reports its state as stale, and refuses
-         * all requests if another gateway has newer state.
+         * etcd is unreachable or has no quorum, so this gateway's state is stale. Restore the connection or the quorum.
          */
         ETCD_UNREACHABLE,
-        /**
-         * etcd responds, but this gateway does not apply changes fast enough to stay current. The effect is the same as
-         * for {@code etcd_unreachable}.
-         */
+        /** This gateway's state is stale although etcd responds. Check the CPU and disk load of both. */
         REPLICA_LAG,
         /**
-         * The etcd cluster has exceeded its storage quota. Writes are refused and no gateway can join, while reads and
-         * heartbeats continue.
+         * etcd is full, so writes are refused and no gateway can join. Compact and defragment etcd, and disarm its
+         * alarm.
          */
         ETCD_SPACE,
-        /**
-         * The running etcd version has a bug that can revoke unexpired leases and cause unnecessary failovers. Upgrade
-         * to etcd 3.4.31, 3.5.13 or later.
-         */
+        /** A bug in this etcd version can cause unnecessary failovers. Upgrade to 3.4.31, 3.5.13 or later. */
         ETCD_VERSION,
         /**
-         * The gateways do not compact etcd's history, because etcd also contains keys of other applications. Either set
-         * etcd-compact to {@code on}, or enable auto-compaction in etcd and set etcd-compact to {@code off}.
+         * The gateways do not compact etcd, because it contains other keys. Set etcd-compact to {@code on}, or to
+         * {@code off} after enabling etcd's auto-compaction.
          */
         ETCD_HISTORY,
-        /**
-         * Gateways in the same gateway cluster have different values for settings that must match. Each namespace uses
-         * the settings of the gateway that owns it.
-         */
+        /** Cluster-wide settings differ, so each namespace follows its owner's. Give all gateways the same values. */
         SETTINGS_MISMATCH,
         /**
-         * Another gateway disappeared without a graceful shutdown, or the only other gateway has been stopped for ten
-         * minutes. Start that gateway, or dismiss it on the console's Gateways page.
+         * A gateway has disappeared, or the only other one has been stopped for ten minutes. Start it, or dismiss it on
+         * the console's Gateways page and keep its audit log.
          */
         GATEWAY_MISSING,
         /**
-         * Another gateway is unreachable or refuses connections from this gateway. This gateway refuses heartbeats and
-         * writes for the namespaces that the other gateway owns.
+         * This gateway cannot forward writes and heartbeats to another. Check firewalls, advertised addresses and peer
+         * certificates.
          */
         PEER_UNREACHABLE,
-        /**
-         * The address that another gateway advertises leads to a different gateway, or to this one. Calls to that
-         * address are refused. Correct advertise-host and advertise-ports on the other gateway.
-         */
+        /** An advertised address leads to the wrong gateway. Correct advertise-host, advertise-ports, DNS or NAT. */
         PEER_ADDRESS,
         /**
-         * This gateway gave up ownership of all its namespaces because it cannot communicate with other gateways. The
-         * gateway's readiness probe fails.
+         * This gateway gave up its namespaces and is not ready, because it cannot communicate with others. Proceed as
+         * for {@code peer_unreachable}.
          */
         STEPPED_DOWN,
-        /**
-         * Other gateways write a storage format that this gateway's version cannot read. This gateway must be upgraded
-         * before it can serve nodes.
-         */
+        /** This gateway cannot read the others' storage format, so it serves no nodes. Upgrade it. */
         GATEWAY_OUTDATED,
         /**
-         * Another process took this gateway's id while this gateway was paused or disconnected from etcd, because a
-         * data directory was copied. This gateway is not ready until that process exits.
+         * This gateway is not ready, because another runs with a copy of its data directory. Restart that one with an
+         * empty directory, and keep its audit log.
          */
         DUPLICATE_GATEWAY_ID,
         /**
-         * The process has run out of file descriptors. New connections and file reloads are delayed. Raise the open
-         * file limit or lower max-connections.
+         * File descriptors are exhausted, so new connections wait. Raise the open file limit, or lower max-connections.
          */
         OPEN_FILES,
-        /**
-         * Two processes repeatedly register with the same node id and replace each other's session. Give each process
-         * its own node id.
-         */
+        /** Two processes keep replacing each other's session. Give each its own node ID and credentials. */
         DUPLICATE_NODE,
         /**
-         * Direct (off-heap) memory is exhausted, and calls that need more of it fail. Raise -XX:MaxDirectMemorySize or
+         * Off-heap memory is exhausted, so some calls fail. Add memory, raise -XX:MaxDirectMemorySize if it is set, or
          * lower quota-buffered-bytes.
          */
         DIRECT_MEMORY,
         /**
-         * The JVM was started without -XX:+ExitOnOutOfMemoryError, so the gateway may not exit promptly when it runs
-         * out of memory.
+         * The JVM may not exit when it runs out of memory. Start it with -XX:+ExitOnOutOfMemoryError, as
+         * rollcall-gateway does.
          */
         JVM_OPTIONS,
         /**
-         * A critical thread has terminated or is hung. The gateway stops serving and exits with code 1 within a few
-         * seconds.
+         * A critical thread has died or is hung, so the gateway exits. Restart it, and report the logged stack trace.
          */
         SHARED_THREAD
     }

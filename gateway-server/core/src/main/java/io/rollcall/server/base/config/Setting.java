@@ -50,16 +50,13 @@ public final class Setting<T> {
     }
 
     public static final Setting<Boolean> DEV = flag(
-            "dev",
-            ReloadMode.LIVE,
-            "Enable development mode, which accepts development CAs and allows connecting to etcd without"
-                    + " TLS. Never use it in production.");
+            "dev", ReloadMode.LIVE, "Accept development CAs, and allow etcd without TLS. Never use it in production.");
     public static final Setting<String> HOST = new Setting<>(
             "host",
             ReloadMode.AT_START,
             "localhost",
             (text, directory) -> host(text, Host::canonical),
-            "Host name or IP address to listen on. Applies to all ports.",
+            "Host name or IP address on which all ports listen.",
             "HOST");
     public static final Setting<Integer> PORT = number(
             "port",
@@ -91,68 +88,60 @@ public final class Setting<T> {
             "node",
             (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "enroll"))),
             "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only"
-                    + " if the load balancers add a header to every client connection that they forward to it.",
+                    + " if the load balancers add a header to every connection to it.",
             "LIST");
 
-    public static final Setting<Path> DATA_DIR = path(
-            "data-dir",
-            ReloadMode.AT_START,
-            "./data",
-            "Path to the data directory, which holds the embedded store and the audit log.");
+    public static final Setting<Path> DATA_DIR =
+            path("data-dir", ReloadMode.AT_START, "./data", "Directory for the embedded store and the audit log.");
     public static final Setting<String> STORE = oneOf(
             "store",
             ReloadMode.AT_START,
             "sqlite",
             List.of("sqlite", "etcd", "memory"),
-            "Storage backend for the registry. The 'sqlite' store is kept in data-dir, the 'etcd' store can be"
-                    + " shared by several gateways, and the 'memory' store is lost on restart.");
+            "Storage backend. Several gateways can share 'etcd', and 'memory' is lost on restart.");
     public static final Setting<List<EtcdEndpoint>> ETCD_ENDPOINTS = new Setting<>(
             "etcd-endpoints",
             ReloadMode.AT_START,
             "",
             (text, directory) -> list(text, EtcdEndpoint::parse),
-            "Comma-separated host:port addresses or URLs of the etcd members. A name may have several addresses. "
-                    + "Required if store is etcd.",
+            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.",
             "LIST");
     /** The value is empty if the gateway connects to etcd without TLS. */
-    public static final Setting<Optional<Path>> ETCD_CA = optionalPath(
-            "etcd-ca",
-            "Path to the PEM file with the CA certificates used to verify etcd. If not set, the gateway"
-                    + " connects without TLS, which is allowed only in dev mode.");
+    public static final Setting<Optional<Path>> ETCD_CA =
+            optionalPath("etcd-ca", "PEM file with the CAs that verify etcd. Only dev mode can connect without it.");
     /** The value is empty if the gateway presents no client certificate to etcd. */
-    public static final Setting<Optional<Path>> ETCD_CERTIFICATE = optionalPath(
-            "etcd-certificate", "Path to the PEM file with the client certificate that the gateway presents to etcd.");
+    public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
+            optionalPath("etcd-certificate", "PEM file with the gateway's client certificate for etcd.");
 
-    public static final Setting<Optional<Path>> ETCD_KEY = optionalPath(
-            "etcd-key", "Path to the PEM file with the private key for etcd-certificate (PKCS#8, SEC1 or PKCS#1).");
+    public static final Setting<Optional<Path>> ETCD_KEY =
+            optionalPath("etcd-key", "PEM file with the private key for etcd-certificate.");
     /** The value is empty if etcd does not use password authentication. */
     public static final Setting<Optional<Path>> ETCD_LOGIN =
-            optionalPath("etcd-login", "Path to a file that contains user:password for etcd password authentication.");
+            optionalPath("etcd-login", "File with the user:password for etcd.");
 
     public static final Setting<String> ETCD_PREFIX = new Setting<>(
             "etcd-prefix",
             ReloadMode.AT_START,
             "/rollcall/",
             (text, directory) -> prefix(text),
-            "Prefix of all keys that the gateways store in etcd. Must end with a slash.",
+            "Prefix of the gateways' keys in etcd. Must end with a slash.",
             "TEXT");
     public static final Setting<String> ETCD_COMPACT = oneOf(
             "etcd-compact",
             ReloadMode.AT_START,
             "auto",
             List.of("auto", "on", "off"),
-            "Whether the gateways compact etcd history that is older than ten minutes. With 'auto', the gateways"
-                    + " compact only if no other application stores keys in etcd.");
+            "Whether the gateways compact etcd history that is older than ten minutes. With 'auto', they do so unless"
+                    + " etcd contains other keys.");
     public static final Setting<Duration> CLUSTER_LEASE_TTL = duration(
                     "cluster-lease-ttl",
                     ReloadMode.AT_START,
                     "5s",
                     "2s",
                     "1m",
-                    "Time to live of a gateway's etcd lease, in whole seconds. If a gateway does not renew its lease"
-                            + " within this time, other gateways take over its namespaces.")
+                    "Lifetime of a gateway's etcd lease, in whole seconds. When it expires, other gateways take over.")
             .clusterWide();
-    /** If the value is empty, the grace period is one heartbeat interval. */
+    /** If the value is empty, the grace period is one heartbeat interval, but at most five seconds. */
     public static final Setting<Optional<Duration>> CLUSTER_GRACE = new Setting<Optional<Duration>>(
                     "cluster-grace",
                     ReloadMode.AT_START,
@@ -169,8 +158,8 @@ public final class Setting<T> {
             "8092",
             0,
             65535,
-            "Port to which other gateways forward writes and heartbeats for the namespaces that this gateway"
-                    + " owns. Open only if store is etcd. Use 0 to pick a free port.");
+            "Port to which other gateways forward writes and heartbeats. Open only if store is etcd. Use 0 to pick a"
+                    + " free port.");
 
     /** If the value is empty, the gateway derives the host from {@link #HOST}. */
     public static final Setting<Optional<String>> ADVERTISE_HOST = new Setting<>(
@@ -178,9 +167,8 @@ public final class Setting<T> {
             ReloadMode.AT_START,
             "",
             (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(host(text, Host::advertisable)),
-            "Host name or IP address, without a port, at which other gateways reach this gateway. Defaults to host."
-                    + " If host is a wildcard address, defaults to the machine's host name if that has a domain, and"
-                    + " otherwise to the address from which the machine reaches etcd.",
+            "Host at which other gateways reach this one. Defaults to host or, if that is a wildcard, to the"
+                    + " machine's fully qualified name or else the address from which it reaches etcd.",
             "HOST");
 
     public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
@@ -188,23 +176,22 @@ public final class Setting<T> {
             ReloadMode.AT_START,
             "",
             (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
-            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092. Each"
-                    + " defaults to the port on which the gateway listens. For the console, set console-url.",
+            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092.",
             "LIST");
 
     public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
             "peer-certificate",
-            "Path to the PEM file with the certificate that this gateway presents to other gateways."
-                    + " Required if store is etcd, unless tls-ca-key is set.");
+            "PEM file with the certificate that this gateway presents to other gateways. Required if store is etcd,"
+                    + " unless tls-ca-key is set.");
     public static final Setting<Optional<Path>> PEER_KEY =
-            optionalPath("peer-key", "Path to the PEM file with the private key for peer-certificate.");
+            optionalPath("peer-key", "PEM file with the private key for peer-certificate.");
     public static final Setting<Optional<Path>> PEER_CA = optionalPath(
             "peer-ca",
-            "Path to the PEM file with the CA certificates used to verify other gateways. Required if"
-                    + " store is etcd. Defaults to tls-ca if the gateway issues both of its own certificates.");
+            "PEM file with the CAs that verify other gateways. Required if store is etcd. Defaults to tls-ca if the"
+                    + " gateway issues both of its own certificates.");
     /** The value is empty if no revocation list is configured for the certificates of other gateways. */
-    public static final Setting<Optional<Path>> PEER_CRL = optionalPath(
-            "peer-crl", "Path to the PEM or DER file with the certificate revocation lists of the CAs in peer-ca.");
+    public static final Setting<Optional<Path>> PEER_CRL =
+            optionalPath("peer-crl", "PEM or DER file with the CRLs for peer-ca.");
 
     public static final Setting<Duration> AUDIT_RETENTION =
             duration("audit-retention", ReloadMode.AT_START, "30d", "1m", "3660d", "How long to retain audit records.");
@@ -214,12 +201,9 @@ public final class Setting<T> {
             "2GiB",
             "16KiB",
             "4096GiB",
-            "Maximum database space for the audit log. When space runs out, the oldest records of the namespace"
-                    + " that uses the most space are deleted first.");
+            "Maximum database space for the audit log.");
     public static final Setting<Boolean> AUDIT_STDOUT = flag(
-            "audit-stdout",
-            ReloadMode.AT_START,
-            "Also write each audit record to standard output as a line of JSON, for log collectors.");
+            "audit-stdout", ReloadMode.AT_START, "Also write each audit record to standard output as a line of JSON.");
     public static final Setting<String> LOG_LEVEL = new Setting<>(
             "log-level",
             ReloadMode.LIVE,
@@ -228,18 +212,14 @@ public final class Setting<T> {
             "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
             "TEXT");
     public static final Setting<String> LOG_FORMAT = oneOf(
-            "log-format",
-            ReloadMode.AT_START,
-            "text",
-            List.of("text", "json"),
-            "Format of the log on standard error. With json, each line is one JSON object.");
+            "log-format", ReloadMode.AT_START, "text", List.of("text", "json"), "Format of the log on standard error.");
     public static final Setting<Duration> HEARTBEAT_INTERVAL = duration(
                     "heartbeat-interval",
                     ReloadMode.AT_START,
                     "30s",
                     "20ms",
                     "1h",
-                    "Interval at which nodes are instructed to send heartbeats. A namespace can override it.")
+                    "Interval at which nodes send heartbeats.")
             .clusterWide();
     public static final Setting<Duration> NODE_TIMEOUT = duration(
                     "node-timeout",
@@ -247,8 +227,7 @@ public final class Setting<T> {
                     "300s",
                     "100ms",
                     Durations.format(LeaseTiming.MAX_TIMEOUT),
-                    "Time without a heartbeat after which a node's lease expires and the node is marked as failed."
-                            + " Must be longer than heartbeat-interval. A namespace can override it.")
+                    "Time without a heartbeat after which a node fails. Must exceed heartbeat-interval.")
             .clusterWide();
     /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
     public static final Setting<Optional<Duration>> SUSPECT_AFTER = new Setting<Optional<Duration>>(
@@ -257,8 +236,8 @@ public final class Setting<T> {
                     "",
                     (text, directory) ->
                             text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(withSeconds(text))),
-                    "Time without a heartbeat after which a node is marked as suspected. Must not exceed node-timeout."
-                            + " Defaults to 2.5 times heartbeat-interval. Scales with a namespace's own interval.",
+                    "Time without a heartbeat after which a node is suspected. Must not exceed node-timeout. Defaults"
+                            + " to 2.5 times heartbeat-interval. Scales with a namespace's own interval.",
                     "DURATION")
             .clusterWide();
 
@@ -268,42 +247,37 @@ public final class Setting<T> {
                     "1h",
                     "0s",
                     "30d",
-                    "How long a failed node remains listed before it is removed.")
+                    "How long a failed node remains listed.")
             .clusterWide();
     public static final Setting<String> BOOTSTRAP_POLICY = oneOf(
             "bootstrap-policy",
             ReloadMode.LIVE,
             "once",
             List.of("once", "when-empty"),
-            "When a namespace's cluster may be bootstrapped again: only after an operator's reset, or, for clusters that"
-                    + " keep their state in memory, also when a node waits and no ready member is left. Never use"
-                    + " when-empty for a cluster with disks. A namespace can override this setting, and only those in"
-                    + " the configuration file follow later changes to the gateway-wide value.");
+            "Whether a cluster bootstraps again only after a reset, or also when no ready member is left. Never use"
+                    + " when-empty for a cluster with disks. Only namespaces in the configuration file follow later"
+                    + " changes.");
     public static final Setting<Duration> STREAM_GRACE = duration(
                     "stream-grace",
                     ReloadMode.AT_START,
                     "2s",
                     "0s",
                     "1h",
-                    "Time that a node has to reconnect after its heartbeat stream breaks. If the node does not reconnect in"
-                            + " time, the gateway marks it as suspected.")
+                    "Time that a node has to reconnect after its heartbeat stream breaks, before it is suspected.")
             .clusterWide();
     public static final Setting<Path> TLS_CERTIFICATE = path(
             "tls-certificate",
             ReloadMode.LIVE,
             null,
-            "Path to the PEM file with the gateway's server certificate chain. Not needed if tls-ca-key is set.");
+            "PEM file with the gateway's server certificate chain. Not needed if tls-ca-key is set.");
     public static final Setting<Path> TLS_KEY = path(
             "tls-key",
             ReloadMode.LIVE,
             null,
-            "Path to the PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if"
-                    + " tls-ca-key is set.");
+            "PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if tls-ca-key is"
+                    + " set.");
     public static final Setting<String> TRUST_DOMAIN = text(
-                    "trust-domain",
-                    ReloadMode.LIVE,
-                    null,
-                    "SPIFFE trust domain that all client certificates must belong to.")
+                    "trust-domain", ReloadMode.LIVE, null, "SPIFFE trust domain of all client certificates.")
             .clusterWide();
     public static final Setting<String> AUDIENCE = text(
                     "audience",
@@ -317,8 +291,7 @@ public final class Setting<T> {
                     "1h",
                     "1s",
                     "366d",
-                    "Maximum lifetime of a token. A token is refused if its exp claim is more than this long after"
-                            + " either its iat claim or the current time.")
+                    "Maximum lifetime of a token, measured from both its iat claim and the current time.")
             .clusterWide();
     public static final Setting<Duration> JWKS_REFRESH = duration(
             "jwks-refresh",
@@ -341,8 +314,7 @@ public final class Setting<T> {
             "1h",
             "1s",
             "30d",
-            "Maximum age of a node connection, after which the client must reconnect. A random jitter of up"
-                    + " to 10 percent is added or subtracted.");
+            "Time after which a client must reconnect, with 10 percent jitter.");
 
     public static final Setting<Integer> MAX_CONNECTIONS = number(
             "max-connections",
@@ -350,8 +322,7 @@ public final class Setting<T> {
             "20000",
             1,
             1_000_000,
-            "Maximum number of open connections on the node port, across all namespaces. The default is"
-                    + " lowered if necessary to fit the open file limit of the process.");
+            "Maximum number of open connections on the node port. The default is lowered to fit the open file limit.");
     public static final Setting<String> TLS_MIN_VERSION = oneOf(
                     "tls-min-version",
                     ReloadMode.AT_START,
@@ -365,7 +336,7 @@ public final class Setting<T> {
             "10s",
             "100ms",
             "2m",
-            "Maximum time for a client to complete the TLS handshake on the node port.");
+            "Maximum time for a TLS handshake on the node port.");
     public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = intSize(
             "max-certificate-chain-size",
             ReloadMode.AT_START,
@@ -396,13 +367,13 @@ public final class Setting<T> {
                     "60s",
                     "10s",
                     "1h",
-                    "Idle time after which the gateway sends a keepalive ping on a connection.");
+                    "Idle time after which the gateway sends a keepalive ping.");
 
     /** The value is empty if the gateway issues no credentials. */
     public static final Setting<Optional<Path>> MASTER_KEY = optionalPath(
             "master-key",
-            "Path to the file with the key that encrypts the CAs of managed namespaces. All gateways of a gateway"
-                    + " cluster need the same key. Enrollment is disabled if not set.");
+            "File with the key that encrypts the CAs of managed namespaces. All gateways need the same key."
+                    + " Enrollment is disabled if not set.");
 
     public static final Setting<Integer> ENROLL_PORT = number(
             "enroll-port",
@@ -417,44 +388,42 @@ public final class Setting<T> {
             ReloadMode.LIVE,
             "",
             (text, directory) -> list(text, PublicAddress::parse),
-            "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Nodes receive"
-                    + " them with their credentials. Required if master-key is set.",
+            "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Required if"
+                    + " master-key is set.",
             "LIST");
     public static final Setting<List<PublicAddress>> ENROLL_ADDRESSES = new Setting<>(
             "enroll-addresses",
             ReloadMode.LIVE,
             "",
             (text, directory) -> list(text, PublicAddress::parse),
-            "Comma-separated addresses at which nodes reach the enrollment port, each as HOST or HOST:PORT. Defaults"
-                    + " to the hosts of public-addresses, with enroll-port.",
+            "Comma-separated addresses of the enrollment port, each as HOST or HOST:PORT. Defaults to the hosts of"
+                    + " public-addresses, with enroll-port.",
             "LIST");
     public static final Setting<Optional<Path>> TLS_CA = optionalPath(
             "tls-ca",
-            "Path to the PEM file with the CA certificates that verify the gateway's certificate. Nodes receive them"
-                    + " when they enroll. The file is reloaded when it changes. Required if master-key is set.");
+            "PEM file with the CAs with which enrolled nodes verify the gateway. Changes are reloaded. Required if"
+                    + " master-key is set.");
     /** The value is empty if the gateway issues none of its own certificates. */
     public static final Setting<Optional<Path>> TLS_CA_KEY = optionalPath(
             "tls-ca-key",
-            "Path to the PEM file with the private key of the first certificate in tls-ca. With this key, the gateway"
-                    + " issues and renews its own tls-certificate and peer-certificate, unless they are set.");
+            "PEM file with the private key of the first certificate in tls-ca. With this key, the gateway issues and"
+                    + " renews its own tls-certificate and peer-certificate, unless they are set.");
 
     public static final Setting<Optional<String>> FORCE_TLS_CA = new Setting<>(
             "force-tls-ca",
             ReloadMode.LIVE,
             "",
             (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(text),
-            "ID of a CA whose server certificate the gateway presents even if that locks out enrolled nodes. The message"
-                    + " that refuses the certificate contains the ID.",
+            "ID of a CA whose server certificate is used even if that locks out enrolled nodes.",
             "ID");
 
     public static final Setting<Optional<Path>> CONSOLE_CERTIFICATE = optionalPath(
             "console-certificate",
             ReloadMode.LIVE,
-            "Path to the PEM file with a certificate chain for browsers, such as one from a public CA. Only the console"
-                    + " port presents it, so nodes are not affected.");
+            "PEM file with a certificate chain for browsers, which only the console port presents.");
 
-    public static final Setting<Optional<Path>> CONSOLE_KEY = optionalPath(
-            "console-key", ReloadMode.LIVE, "Path to the PEM file with the private key for console-certificate.");
+    public static final Setting<Optional<Path>> CONSOLE_KEY =
+            optionalPath("console-key", ReloadMode.LIVE, "PEM file with the private key for console-certificate.");
 
     /** The value is empty if browsers connect directly to the console port. */
     public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(
@@ -462,15 +431,14 @@ public final class Setting<T> {
             ReloadMode.AT_START,
             "",
             (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.origin(text)),
-            "External URL of a console behind a proxy, in the form https://HOST or https://HOST:PORT. Used for OIDC"
-                    + " redirects, origin checks, and the links and commands that the console shows.",
+            "External URL of a console behind a proxy, as https://HOST or https://HOST:PORT.",
             "URL");
 
     /** If the value is empty, the gateway generates a one-time password. */
     public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD = optionalPath(
             "console-admin-password",
-            "Path to the file with the password of the first console user, admin. Applies only if there are no"
-                    + " accounts yet. If not set, the gateway writes a one-time password to data-dir.");
+            "File with the initial password of the first user, admin. If not set, the gateway writes a one-time"
+                    + " password to data-dir.");
 
     /** The value is in lowercase. */
     public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = new Setting<>(
@@ -485,8 +453,8 @@ public final class Setting<T> {
     /** If the value is empty, the gateway generates a token. */
     public static final Setting<Optional<Path>> METRICS_TOKEN = optionalPath(
             "metrics-token",
-            "Path to the file with the bearer token for /metrics, which needs at least 32 characters. The file is"
-                    + " reloaded when it changes. If not set, the gateway writes a token to data-dir.");
+            "File with the bearer token for /metrics, which needs at least 32 characters. Changes are reloaded. If"
+                    + " not set, the gateway writes a token to data-dir.");
 
     /** The value is empty if OIDC sign-in is disabled. */
     public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<Optional<URI>>(
@@ -494,8 +462,7 @@ public final class Setting<T> {
                     ReloadMode.AT_START,
                     "",
                     (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(issuer(text)),
-                    "Issuer URL of an OpenID Connect provider for console sign-in, in addition to local accounts."
-                            + " OIDC is disabled if not set.",
+                    "Issuer URL of an OpenID Connect provider for console sign-in.",
                     "URL")
             .clusterWide();
 
@@ -505,14 +472,11 @@ public final class Setting<T> {
     /** The value is empty if the console is a public OAuth client, which has no secret. */
     public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET = optionalPath(
             "oidc-client-secret",
-            "Path to the file with the console's OIDC client secret. If not set, the console is a public client"
-                    + " and relies only on PKCE.");
+            "File with the console's OIDC client secret. If not set, the console relies only on PKCE.");
 
     /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
     public static final Setting<Optional<Path>> OIDC_CA = optionalPath(
-            "oidc-ca",
-            "Path to the PEM file with the CA certificates used to verify the OIDC provider. Defaults to the"
-                    + " JVM's trust store.");
+            "oidc-ca", "PEM file with the CAs that verify the OIDC provider. Defaults to the JVM's trust store.");
 
     public static final Setting<List<String>> OIDC_SCOPES = new Setting<>(
             "oidc-scopes",
@@ -535,8 +499,8 @@ public final class Setting<T> {
                     "",
                     (text, directory) -> RoleMapping.parse(text),
                     "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
-                            + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace. Enclose a group name that contains a"
-                            + " comma in double quotes.",
+                            + " namespaces, or GROUP=ROLE:NAMESPACE. Put a group that contains a comma in double"
+                            + " quotes.",
                     "LIST")
             .clusterWide();
 
@@ -547,12 +511,7 @@ public final class Setting<T> {
     static final String QUOTA_PREFIX = "quota-";
 
     public static final Setting<Integer> QUOTA_NODES = number(
-            "quota-nodes",
-            ReloadMode.LIVE,
-            "10000",
-            1,
-            10_000_000,
-            "Maximum number of live nodes per namespace, across all gateways.");
+            "quota-nodes", ReloadMode.LIVE, "10000", 1, 10_000_000, "Maximum number of live nodes per namespace.");
     public static final Setting<Integer> QUOTA_WATCHERS = number(
             "quota-watchers",
             ReloadMode.LIVE,
@@ -573,8 +532,7 @@ public final class Setting<T> {
             "100000",
             1,
             100_000_000,
-            "Maximum number of distinct node ids that a namespace may ever use, across all gateways. The"
-                    + " limit exists because the registry keeps a permanent record for every id.");
+            "Maximum number of distinct node ids that a namespace may ever use.");
     public static final Setting<Integer> QUOTA_CALLS = number(
             "quota-calls",
             ReloadMode.LIVE,
@@ -596,31 +554,23 @@ public final class Setting<T> {
             "64MiB",
             "64KiB",
             "16GiB",
-            "Maximum total size of buffered messages per namespace on each gateway. Counts responses that"
-                    + " clients have not read yet, and partially received requests.");
+            "Maximum size of unread responses and partly received requests per namespace on each gateway.");
     public static final Setting<Long> QUOTA_METADATA = size(
             "quota-metadata",
             ReloadMode.LIVE,
             "16MiB",
             "0B",
             "4GiB",
-            "Maximum total size of node metadata per namespace, across all gateways. Capabilities and"
-                    + " addresses count as metadata.");
+            "Maximum total size of node metadata, capabilities and addresses per namespace.");
     public static final Setting<Integer> QUOTA_WRITE_RATE = number(
-            "quota-write-rate",
-            ReloadMode.LIVE,
-            "200",
-            1,
-            10_000_000,
-            "Maximum number of write requests per second per namespace, across all gateways.");
+            "quota-write-rate", ReloadMode.LIVE, "200", 1, 10_000_000, "Maximum writes per second per namespace.");
     public static final Setting<Integer> QUOTA_READ_RATE = number(
             "quota-read-rate",
             ReloadMode.LIVE,
             "500",
             1,
             10_000_000,
-            "Maximum number of read requests per second per namespace on each gateway. Heartbeats are not"
-                    + " counted.");
+            "Maximum reads per second per namespace on each gateway. Heartbeats are not counted.");
 
     public static final Setting<Integer> QUOTA_NODE_WRITE_RATE = number(
             "quota-node-write-rate",
@@ -628,8 +578,7 @@ public final class Setting<T> {
             "1",
             1,
             10_000_000,
-            "Maximum number of write requests per second from one node. A node may send a burst of up to 60"
-                    + " seconds' worth of requests.");
+            "Maximum writes per second from one node, with bursts of up to 60 seconds' worth.");
 
     private final String name;
     private final ReloadMode reloadMode;

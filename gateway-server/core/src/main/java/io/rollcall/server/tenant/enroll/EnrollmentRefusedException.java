@@ -6,7 +6,7 @@ import java.util.Locale;
 public final class EnrollmentRefusedException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** The error codes of {@code docs/reference/enrollment-protocol.md}. */
+    /** The error codes of {@code docs/reference/protocol.md#enrollment}. */
     public enum Reason {
         MALFORMED_REQUEST(400),
         CLOCK_SKEW(400),

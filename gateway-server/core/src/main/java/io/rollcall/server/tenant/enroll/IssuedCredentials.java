@@ -5,7 +5,7 @@ import io.rollcall.server.tenant.state.SigningKeys;
 import java.time.Duration;
 
 /**
- * The reply to an enrollment or a renewal; see {@code docs/reference/enrollment-protocol.md}.
+ * The reply to an enrollment or a renewal; see {@code docs/reference/protocol.md#enrollment}.
  *
  * @param bundle the namespace's CA certificates in PEM format
  * @param version see {@link Rollout}

@@ -28,7 +28,7 @@ final class Credentials {
 
     Credentials(Path dir) throws IOException {
         this.dir = dir;
-        for (String name : List.of("gateway", "etcd", "peer", "alpha", "alpha-next", "beta", "gamma")) {
+        for (String name : List.of("gateway", "etcd", "peer", "alpha", "alpha/new", "beta", "gamma")) {
             CertificateAuthority ca = CertificateAuthority.selfSigned(
                     forAYear(DevCerts.authoritySpec(name).subject("CN=" + name)), clock);
             authorities.put(name, ca);

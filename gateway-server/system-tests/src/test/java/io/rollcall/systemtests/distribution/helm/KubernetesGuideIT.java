@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/guides/kubernetes-own-ca.md, and the operations in kubernetes.md, with both forms of the chart. A real
+ * Follows docs/guides/identity.md, and the operations in kubernetes.md, with both forms of the chart. A real
  * control plane enforces the "restricted" level and creates the pods, and a {@link FakeKubelet} runs them.
  */
 @Tag("long")
@@ -65,10 +65,10 @@ class KubernetesGuideIT {
     }
 
     private void createSecretsAndValues() throws Exception {
-        follow("Install", 0);
-        follow("Install", 1);
+        follow("Install the chart", 0);
+        follow("Install the chart", 1);
         values = Guide.ENROLLMENT.blocks("Monitor and restrict access").get(0)
-                + Guide.OWN_CA.blocks("Install").get(2);
+                + Guide.OWN_CA.blocks("Install the chart").get(2);
     }
 
     @AfterEach
@@ -83,12 +83,12 @@ class KubernetesGuideIT {
         createSecretsAndValues();
         // The default resources must fit three namespaces, including the one that is added below.
         values += Guide.OWN_CA
-                .blocks("Add a tenant")
+                .blocks("Add a tenant on Kubernetes")
                 .get(0)
                 .replace("beta-", "alpha-")
                 .replace("beta", "gamma");
         assertThatTheRestrictedLevelIsEnforced();
-        assertThat(follow("Install", 3)).contains(Credentials.SERVICE_HOST + ":8090");
+        assertThat(follow("Install the chart", 3)).contains(Credentials.SERVICE_HOST + ":8090");
         Pod pod = kubelet.pod("rollcall-0");
         Node node = credentials.node("alpha", "alpha", 1);
         assertThat(node.register(pod)).isEqualTo("registered");
@@ -102,7 +102,7 @@ class KubernetesGuideIT {
         node = rotateTheCa(pod, node);
         assertThat(kubelet.started()).as("changed files restart no pod").containsExactly(pod);
 
-        pod = backUpAndRestore(node, credentials.node("alpha", "alpha-next", 9));
+        pod = backUpAndRestore(node, credentials.node("alpha", "alpha/new", 9));
         assertThat(pod.log()).as("a start with three namespaces").noneMatch(KubernetesGuideIT::isWarning);
 
         run("kubectl -n rollcall exec rollcall-0 -- rollcall-gateway reset-admin-password"
@@ -127,7 +127,7 @@ class KubernetesGuideIT {
                 + values.replaceFirst("files:\n.*\n", "").replaceFirst("(?s)  namespaces:.*", "")
                 + "  cluster-grace: 1s\n  admin-token-sha256: " + AdminCli.TOKEN.sha256() + "\n";
         assertThatTheRestrictedLevelIsEnforced();
-        follow("Install", 3);
+        follow("Install the chart", 3);
         applyTheTenants(kubelet.pod("rollcall-0"));
         Node node = credentials.node("alpha", "alpha", 1);
         assertThatEachGatewayAcceptsAWrite(node, credentials.node("alpha", "alpha", 2));
@@ -225,28 +225,28 @@ class KubernetesGuideIT {
     private void addATenant(Pod pod) throws Exception {
         Node node = credentials.node("beta", "beta", 1);
         assertThat(node.isAdmitted(pod)).isFalse();
-        values += Guide.OWN_CA.blocks("Add a tenant").get(0);
-        follow("Add a tenant", 1);
+        values += Guide.OWN_CA.blocks("Add a tenant on Kubernetes").get(0);
+        follow("Add a tenant on Kubernetes", 1);
         kubelet.until(() -> node.isAdmitted(pod));
-        assertThat(follow("Add a tenant", 2)).doesNotContainIgnoringCase("warning");
+        assertThat(follow("Add a tenant on Kubernetes", 2)).doesNotContainIgnoringCase("warning");
     }
 
     private void revokeANode(Pod pod, Node bystander) throws Exception {
         Node revoked = credentials.node("alpha", "alpha", 2);
         assertThat(revoked.isAdmitted(pod)).isTrue();
         credentials.revokeInAlpha(revoked);
-        follow("Revoke a node", 0);
+        follow("Revoke a node on Kubernetes", 0);
         kubelet.until(() -> !revoked.isAdmitted(pod));
         assertThat(bystander.renewsLease(pod)).isTrue();
     }
 
     /** Returns the same node with a certificate from the new CA. */
     private Node rotateTheCa(Pod pod, Node old) throws Exception {
-        Node renewed = credentials.node("alpha", "alpha-next", old.id());
-        follow("Rotate a CA", 0);
+        Node renewed = credentials.node("alpha", "alpha/new", old.id());
+        follow("Rotate a CA on Kubernetes", 0);
         kubelet.until(() -> renewed.isAdmitted(pod));
         assertThat(old.renewsLease(pod)).isTrue();
-        follow("Rotate a CA", 1);
+        follow("Rotate a CA on Kubernetes", 1);
         kubelet.until(() -> !old.isAdmitted(pod));
         assertThat(renewed.renewsLease(pod)).isTrue();
         return renewed;

@@ -1,0 +1,34 @@
+package io.rollcall.systemtests.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.testing.Checkout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the pages in docs/guides, whose code blocks the tests run. */
+public final class GuideText {
+    private GuideText() {}
+
+    public static String page(String file) {
+        try {
+            return Files.readString(Checkout.path("docs/guides/" + file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the text under a heading, including its subsections. */
+    public static String section(String file, String heading) {
+        String page = page(file);
+        Pattern headingLine = Pattern.compile("(?m)^(##+) " + Pattern.quote(heading) + "$");
+        Matcher start = headingLine.matcher(page);
+        assertThat(start.find()).as("%s has the heading '%s'", file, heading).isTrue();
+        // A single # may start a comment in a code block.
+        String nextHeading = "(?m)^#{2," + start.group(1).length() + "} ";
+        return page.substring(start.end()).split(nextHeading, 2)[0];
+    }
+}
