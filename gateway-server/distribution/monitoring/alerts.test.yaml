@@ -330,6 +330,10 @@ tests:
         values: 0+60x30
       - series: 'rollcall_handshake_failures_total{job="rollcall", instance="a", reason="plaintext"}'
         values: 0+60x30
+      - series: 'rollcall_handshake_failures_total{job="rollcall", instance="a", reason="key_revoked"}'
+        values: 0+60x30
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="MEMORY_BUDGET_EXHAUSTED"}'
+        values: 0+1x30
     promql_expr_test:
       - {expr: *firing, eval_time: 12m, exp_samples: []}
       - expr: *firing
@@ -340,6 +344,10 @@ tests:
           - labels: '{alertname="RollcallCredentialsRefused", severity="warning", reason="certificate_expired"}'
             value: 1
           - labels: '{alertname="RollcallQuotaReached", severity="warning", reason="TOO_MANY_NODES"}'
+            value: 1
+          - labels: '{alertname="RollcallCredentialsRefused", severity="warning", reason="key_revoked"}'
+            value: 1
+          - labels: '{alertname="RollcallQuotaReached", severity="warning", reason="MEMORY_BUDGET_EXHAUSTED"}'
             value: 1
 
   - name: streams that outlive a renewed credential, and the old CA of a rotation, cause no alert

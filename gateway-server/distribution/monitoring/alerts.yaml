@@ -168,7 +168,8 @@ groups:
             }[5m])
             or
             rate(rollcall_handshake_failures_total{
-              job="rollcall", reason=~"certificate_.*|namespace_unknown|gateway_untrusted", reason!="certificate_missing"
+              job="rollcall", reason=~"certificate_.*|key_.*|namespace_unknown|gateway_untrusted",
+              reason!="certificate_missing"
             }[5m])
           ) > 0.1
         for: 15m
@@ -181,7 +182,9 @@ groups:
       - alert: RollcallQuotaReached
         expr: |
           sum by (job, reason) (
-            rate(rollcall_refusals_total{job="rollcall", reason=~"TOO_MANY_.*|TOO_MUCH_.*|.*_BUFFER_FULL|RATE_EXCEEDED"}[5m])
+            rate(rollcall_refusals_total{
+              job="rollcall", reason=~"TOO_MANY_.*|TOO_MUCH_.*|.*_BUFFER_FULL|RATE_EXCEEDED|MEMORY_BUDGET_EXHAUSTED"
+            }[5m])
           ) > 0
         for: 15m
         labels:
