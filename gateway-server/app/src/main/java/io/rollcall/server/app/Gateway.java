@@ -93,11 +93,11 @@ public final class Gateway implements AutoCloseable {
         base = BasePart.start(config, lifecycle, alarms, changes::reported, watchdog, clock, dependencies.ticker());
         ReloadOrder reloadOrder = new ReloadOrder(base, OwnCertificates.issue(config, clock));
 
-        Cluster cluster = lifecycle.register(Cluster.open(config, data.path(), alarms, clock, base.ticker()));
+        Cluster cluster = lifecycle.register(Cluster.open(base, data.path()));
         RegistryStore store = dependencies.storeDecorator().apply(cluster.registryStore());
         RecordStore records = dependencies.recordDecorator().apply(cluster.recordStore());
         Audit audit = cluster.audit();
-        audit.onEvent(changes::reported);
+        audit.trail().onEvent(changes::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
 
         tenants = TenantPart.load(base, records, audit, store.freshness(), reports);

@@ -124,7 +124,7 @@ class ApiChangesTest extends GatewayConsoleTest {
         store.all(Kind.API_TOKEN, (key, json) -> {}).keySet().forEach(key -> store.put(Kind.API_TOKEN, key, null));
         assertRefused(post(admin, "/tokens", NEW_TOKEN), 409, "another request changed");
         fixture.audit.records(); // Writes the queued events, which must not trigger the listener.
-        fixture.gateway.audit.onEvent(namespace -> store.notifyListeners());
+        fixture.gateway.audit.trail().onEvent(namespace -> store.notifyListeners());
         assertRefused(post(admin, REMOVE, REASON), 409, "another request changed");
 
         assertThat(store.content()).doesNotContain("more");

@@ -1,20 +1,19 @@
 package io.rollcall.server.cluster;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.base.Throwables;
 import com.google.common.io.Closer;
-import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.system.Problems;
-import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.sqlite.UnreleasedData;
@@ -27,7 +26,8 @@ import java.util.Set;
 
 /**
  * The gateway cluster that this gateway belongs to: where its state is stored, and who owns each namespace. A
- * standalone gateway is a cluster of one, so other code never needs to know which kind it runs in.
+ * standalone gateway is a cluster of one, so other code never needs to know which kind it runs in. The default methods
+ * are those of a gateway without peers.
  *
  * <p>The gateway calls {@link #open}, {@link #join} and {@link #advertise} at startup, and {@link #leave} and
  * {@link #close} at shutdown. The queries are thread-safe and never block.
@@ -39,14 +39,13 @@ public interface Cluster extends Reloadable, AutoCloseable {
      * @param dataDir the data directory, which the caller has locked
      * @throws IOException if a store or the audit log cannot be used, in which case nothing is left open
      */
-    static Cluster open(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker)
-            throws IOException {
+    static Cluster open(BasePart base, Path dataDir) throws IOException {
         UnreleasedData.requireNone(dataDir);
         Closer resources = Closer.create();
         try {
-            return config.isShared()
-                    ? new EtcdCluster(config, dataDir, alarms, clock, ticker, resources)
-                    : new StandaloneCluster(config, dataDir, alarms, clock, ticker, resources);
+            return base.config().isShared()
+                    ? new EtcdCluster(base, dataDir, resources)
+                    : new StandaloneCluster(base, dataDir, resources);
         } catch (IOException | RuntimeException | Error e) {
             try (resources) {
                 throw e;
@@ -91,7 +90,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
 
     /** Checks that the shared store responds, without opening or changing anything. */
     static void checkStore(GatewayConfig config) throws IOException {
-        EtcdCluster.connect(config).close();
+        EtcdClient.open(config).close();
     }
 
     Audit audit();
@@ -114,37 +113,49 @@ public interface Cluster extends Reloadable, AutoCloseable {
      *
      * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
      */
-    void join(Registry registry);
+    default void join(Registry registry) {}
 
     /**
      * Creates the means to reach the owners of the namespaces that this gateway does not own.
      *
      * @throws IllegalArgumentException if the peer credentials cannot be used; the message names the file
      */
-    Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads);
+    default Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports) {
+        return Forwarding.NONE;
+    }
 
     /** Publishes the addresses at which nodes and administrators reach this gateway. */
-    void advertise(int nodePort, int consolePort);
+    default void advertise(int nodePort, int consolePort) {}
 
     /** Publishes the IDs of the unfinished deletions whose namespaces this gateway has stopped serving. */
-    void acknowledgeDeletions(Set<String> ids);
+    default void acknowledgeDeletions(Set<String> ids) {}
 
     /**
      * Returns whether this gateway has lost contact with etcd or with its peers, so that nodes must use another one.
      */
-    boolean isIsolated();
+    default boolean isIsolated() {
+        return false;
+    }
 
     /** Returns the ids of the gateways that run and are not leaving, or none for a single gateway. Never blocks. */
-    List<String> servingGateways();
+    default List<String> servingGateways() {
+        return List.of();
+    }
 
     /** Returns whether the other gateways have switched to a storage format that this version cannot read. */
-    boolean isOutdated();
+    default boolean isOutdated() {
+        return false;
+    }
 
     /** Returns the gateways and the namespaces that each one owns, or empty if there can be no other gateway. */
-    Optional<ClusterStatus> status();
+    default Optional<ClusterStatus> status() {
+        return Optional.empty();
+    }
 
     /** Returns the figures for the metrics, or empty if there can be no other gateway. */
-    Optional<ClusterStatistics> statistics();
+    default Optional<ClusterStatistics> statistics() {
+        return Optional.empty();
+    }
 
     /**
      * Stops reporting a lost or stopped gateway, at all gateways. Blocks while it writes to the store.
@@ -152,10 +163,12 @@ public interface Cluster extends Reloadable, AutoCloseable {
      * @return false if no such gateway is absent
      * @throws IOException if the store did not confirm the change
      */
-    boolean dismiss(String gatewayId) throws IOException;
+    default boolean dismiss(String gatewayId) throws IOException {
+        return false;
+    }
 
     /** Hands this gateway's namespaces over to its peers, in at most two seconds. Calls are still served afterwards. */
-    void leave();
+    default void leave() {}
 
     @Override
     void close() throws IOException;

@@ -25,7 +25,7 @@ public record ClusterPart(Cluster cluster, Forwarding forwarding, RecordStore re
             ReloadReports reports) {
         access.policies().onServed(nodes.registry()::serve, nodes.registry()::unserve);
         cluster.join(nodes.registry());
-        Forwarding forwarding = cluster.forwarding(nodes.registry(), nodes.leases(), reports, base.threads());
+        Forwarding forwarding = cluster.forwarding(nodes.registry(), nodes.leases(), reports);
         cluster.audit().threadHeartbeats().forEach(base.watchdog()::watch);
         return new ClusterPart(cluster, base.lifecycle().register(forwarding), records, reports);
     }

@@ -6,16 +6,7 @@ import io.rollcall.server.store.etcd.EtcdClient;
 import java.util.function.Function;
 
 /** The figures about this gateway's part in a gateway cluster that are exported as metrics. Thread-safe. */
-public final class ClusterStatistics {
-    private final SlotClaimer slots;
-    private final Takeovers takeovers;
-    private final EtcdClient etcd;
-
-    ClusterStatistics(SlotClaimer slots, Takeovers takeovers, EtcdClient etcd) {
-        this.slots = slots;
-        this.takeovers = takeovers;
-        this.etcd = etcd;
-    }
+public record ClusterStatistics(SlotClaimer slots, Takeovers takeovers, EtcdClient etcd) {
 
     public int ownedSlots() {
         return slots.ownedCount();

@@ -3,14 +3,13 @@ package io.rollcall.server.cluster;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.Comparators;
 import com.google.common.io.Closer;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.system.Problems;
-import io.rollcall.server.base.system.Version;
 import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.cluster.forward.Forwarding;
@@ -42,7 +41,6 @@ import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.Audit;
-import io.rollcall.server.store.audit.AuditSettings;
 import io.rollcall.server.store.audit.RestoreAudit;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
@@ -76,8 +74,7 @@ final class EtcdCluster implements Cluster {
     private static final Duration MAX_DEFAULT_GRACE = Duration.ofSeconds(5);
 
     private final GatewayConfig config;
-    private final Clock clock;
-    private final Ticker ticker;
+    private final BasePart base;
     private final Closer resources;
     private final Audit audit;
     private final AuditSink auditSink;
@@ -96,17 +93,17 @@ final class EtcdCluster implements Cluster {
     private volatile @Nullable Registry registry;
 
     /** @param resources receives everything that this constructor opens, and is closed by {@link #close} */
-    EtcdCluster(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker, Closer resources)
-            throws IOException {
-        this.config = config;
-        this.clock = clock;
-        this.ticker = ticker;
+    EtcdCluster(BasePart base, Path dataDir, Closer resources) throws IOException {
+        this.base = base;
+        this.config = base.config();
         this.resources = resources;
+        Alarms alarms = base.alarms();
+        Clock clock = base.clock();
+        Ticker ticker = base.ticker();
         PeerPortTls.requireConfigured(config);
-        EtcdClient etcd = connect(config);
+        EtcdClient etcd = EtcdClient.open(config);
         resources.register(etcd::close);
-        audit = Audit.open(
-                dataDir, Optional.empty(), AuditSettings.from(config), clock, ticker, Version.current(), alarms);
+        audit = Audit.open(base, dataDir, null);
         resources.register(audit::close);
         auditSink = audit.limitWriteTime();
         SecureRandom random = new SecureRandom();
@@ -121,10 +118,7 @@ final class EtcdCluster implements Cluster {
         // The ownership loop and the maintenance each have a dedicated thread, because they can block on etcd.
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
         SharedTimer maintenanceTimer = new SharedTimer("gateway-etcd");
-        ExecutorService background = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-                .setNameFormat("gateway-claim-check")
-                .setDaemon(true)
-                .build());
+        ExecutorService background = Executors.newCachedThreadPool(SharedExecutors.daemon("gateway-claim-check"));
 
         // The stores, and the objects that follow the other gateways' keys
         GatewayIdLock idLock = new GatewayIdLock(etcd, keys, self, DataDirectory.fingerprint(dataDir), time);
@@ -180,14 +174,11 @@ final class EtcdCluster implements Cluster {
         loop.keepLeaseUntilJoin();
         WriteHealth writes = new WriteHealth(ticker);
         ownershipTimer.scheduleWithFixedDelay(
-                () -> publisher.reportWritable(writes.update(audit.isWritable(), audit.failures())),
+                () -> publisher.reportWritable(
+                        writes.update(audit.isWritable(), audit.trail().failures())),
                 0,
                 WriteHealth.INTERVAL_MILLIS,
                 TimeUnit.MILLISECONDS);
-    }
-
-    static EtcdClient connect(GatewayConfig config) throws IOException {
-        return EtcdClient.open(EtcdAddress.of(config), new EtcdKeys(config.get(Setting.ETCD_PREFIX)));
     }
 
     static void checkCredentials(GatewayConfig config, Clock clock, Problems problems) {
@@ -239,10 +230,10 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads) {
-        PeerNetwork network = new PeerNetwork(config, peers, audit.access(), audit.refusals(), reports, clock, ticker);
+    public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports) {
+        PeerNetwork network = new PeerNetwork(base, peers, audit, reports);
         ReplicaComparison replicas = new ReplicaComparison(store.registryId(), store.freshness());
-        return new PeerForwarding(config, network, peers, replicas, registry, leases, threads, ticker);
+        return new PeerForwarding(base, network, peers, replicas, registry, leases);
     }
 
     @Override

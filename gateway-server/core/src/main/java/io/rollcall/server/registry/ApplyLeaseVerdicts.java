@@ -2,7 +2,6 @@ package io.rollcall.server.registry;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -22,52 +21,24 @@ public record ApplyLeaseVerdicts(List<LeaseVerdict> verdicts, Instant now) imple
     }
 
     @Override
-    public Map<String, Object> parameters() {
-        return Map.of();
-    }
-
-    @Override
     public Integer decide(Draft draft) {
         int applied = 0;
         for (LeaseVerdict verdict : verdicts) {
-            Optional<Node> node = draft.state().node(verdict.session().node()).filter(entry -> entry.session()
-                    .equals(verdict.session()));
-            if (node.isPresent() && applyVerdict(draft, node.get(), verdict)) {
+            Optional<Node> node = draft.state().node(verdict.session().node()).filter(verdict::appliesTo);
+            if (node.isPresent()) {
+                apply(draft, node.get(), verdict.kind());
                 applied++;
             }
         }
         return applied;
     }
 
-    private boolean applyVerdict(Draft draft, Node node, LeaseVerdict verdict) {
-        NodeStatus status = node.status();
-        switch (verdict.kind()) {
-            case SUSPECT -> {
-                return status == NodeStatus.ACTIVE && setStatus(draft, node, NodeStatus.SUSPECTED);
-            }
-            case RECOVER -> {
-                return status == NodeStatus.SUSPECTED && setStatus(draft, node, NodeStatus.ACTIVE);
-            }
-            case EXPIRE -> {
-                if (!node.isLive()) {
-                    return false;
-                }
-                draft.expire(node, now);
-                return true;
-            }
-            case FORGET -> {
-                if (node.isLive()) {
-                    return false;
-                }
-                draft.drop(node.id(), Optional.empty());
-                return true;
-            }
+    private void apply(Draft draft, Node node, LeaseVerdict.Kind kind) {
+        switch (kind) {
+            case SUSPECT -> draft.put(node.with(NodeStatus.SUSPECTED, now));
+            case RECOVER -> draft.put(node.with(NodeStatus.ACTIVE, now));
+            case EXPIRE -> draft.expire(node, now);
+            case FORGET -> draft.drop(node.id(), Optional.empty());
         }
-        throw new IllegalStateException("internal error: unknown kind of lease verdict: " + verdict.kind());
-    }
-
-    private boolean setStatus(Draft draft, Node node, NodeStatus status) {
-        draft.put(node.with(status, now));
-        return true;
     }
 }

@@ -2,7 +2,6 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Session;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -46,20 +45,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
     /** The new session may replace the last member, whether that member is live or has expired. */
     private static boolean isClusterGoneAfter(RegisterNode request, Session session, NamespaceState state) {
         Draft trial = new Draft(state);
-        Instant now = request.now();
-        long epoch = state.bootstrap().epoch();
-        trial.register(
-                new Node(
-                        session,
-                        request.details(),
-                        NodeStatus.ACTIVE,
-                        now,
-                        epoch,
-                        now,
-                        0,
-                        request.role(),
-                        request.timing()),
-                now);
+        trial.register(request.newNode(session, state.bootstrap().epoch()), request.now());
         return trial.state().isClusterGone()
                 && EpochWait.in(trial.state(), request.policy()).isEmpty();
     }

@@ -66,7 +66,7 @@ public record Branches(List<Branch> oldestFirst, long current) {
     }
 
     /** Returns the number of the branch on which a revision was created, or 0 if that branch is unknown. */
-    long of(long revision) {
+    public long of(long revision) {
         for (int i = oldestFirst.size() - 1; i >= 0; i--) {
             if (oldestFirst.get(i).first() <= revision) {
                 return oldestFirst.get(i).number();

@@ -33,9 +33,7 @@ public sealed interface Change {
 
         @Override
         public NamespaceState applyTo(NamespaceState before) {
-            NamespaceState after = before.with(node);
-            return ended.map(end -> after.with(after.endedSessions().plus(node.id(), end)))
-                    .orElse(after);
+            return before.withNode(node.id(), node, ended, revision());
         }
     }
 
@@ -47,9 +45,7 @@ public sealed interface Change {
     record NodeRemoved(long revision, NodeId node, Optional<SessionEnd> ended) implements Change {
         @Override
         public NamespaceState applyTo(NamespaceState before) {
-            NamespaceState after = before.without(node, revision);
-            return ended.map(end -> after.with(after.endedSessions().plus(node, end)))
-                    .orElse(after);
+            return before.withNode(node, null, ended, revision);
         }
     }
 

@@ -12,11 +12,6 @@ public record ChangeLeaseTimings(Map<Session, LeaseTiming> timings) implements C
     }
 
     @Override
-    public Map<String, Object> parameters() {
-        return Map.of();
-    }
-
-    @Override
     public Integer decide(Draft draft) {
         timings.forEach(
                 (session, timing) -> draft.state().live(session).ifPresent(node -> draft.put(node.with(timing))));

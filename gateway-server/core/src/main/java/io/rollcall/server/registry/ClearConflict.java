@@ -1,7 +1,6 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.registry.leader.LeaderRegister;
-import java.util.Map;
 
 /**
  * Clears a conflict without terms after one of its two nodes has stopped reporting itself as the leader (L5).
@@ -12,11 +11,6 @@ public record ClearConflict(LeaderRegister expected) implements Command<Boolean>
     @Override
     public String name() {
         return "ClearConflict";
-    }
-
-    @Override
-    public Map<String, Object> parameters() {
-        return Map.of();
     }
 
     @Override

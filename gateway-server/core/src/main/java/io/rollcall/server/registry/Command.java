@@ -39,7 +39,9 @@ public interface Command<R> {
      * Returns the command's parameters by name, for the audit log. Values are numbers, strings or booleans, and must
      * not contain secrets.
      */
-    Map<String, Object> parameters();
+    default Map<String, Object> parameters() {
+        return Map.of();
+    }
 
     /**
      * Returns true if this command gets no record of its own in the audit log, and is only counted in a summary record.

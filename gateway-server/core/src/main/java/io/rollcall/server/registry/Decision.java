@@ -45,14 +45,9 @@ record Decision(
     private static <R> Decision decide(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state) {
         Draft draft = new Draft(state);
         R reply = pending.command().decide(draft);
-        return new Decision(
-                namespace,
-                pending,
-                state,
-                draft.state(),
-                draft.entries(),
-                outcome(namespace, pending, reply, state, draft),
-                () -> pending.reply().complete(reply));
+        Optional<CommandOutcome> outcome = outcome(namespace, pending, reply, state, draft);
+        Runnable responder = () -> pending.reply().complete(reply);
+        return new Decision(namespace, pending, state, draft.state(), draft.entries(), outcome, responder);
     }
 
     private static <R> Optional<CommandOutcome> outcome(

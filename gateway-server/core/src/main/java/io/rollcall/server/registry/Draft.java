@@ -29,7 +29,11 @@ public final class Draft {
     }
 
     void put(Node node) {
-        add(new Change.NodeChanged(node.at(nextRevision()), Optional.empty()));
+        put(node, Optional.empty());
+    }
+
+    private void put(Node node, Optional<SessionEnd> ended) {
+        add(new Change.NodeChanged(node.at(nextRevision()), ended));
     }
 
     void drop(NodeId node, Optional<SessionEnd> ended) {
@@ -63,13 +67,8 @@ public final class Draft {
     void register(Node node, Instant now) {
         Optional<Node> replaced =
                 state.live(node.id()).filter(live -> !live.session().equals(node.session()));
-        if (replaced.isPresent()) {
-            add(new Change.NodeChanged(
-                    node.at(nextRevision()), end(replaced.get(), SessionEnd.Reason.REPLACED, false)));
-            vacateLeaderOf(replaced.get(), now);
-        } else {
-            put(node);
-        }
+        put(node, replaced.flatMap(previous -> end(previous, SessionEnd.Reason.REPLACED, false)));
+        replaced.ifPresent(previous -> vacateLeaderOf(previous, now));
     }
 
     /** Removes a live node at its own or an operator's request. */
@@ -79,12 +78,8 @@ public final class Draft {
 
     /** Marks a live node as failed. */
     void expire(Node node, Instant now) {
-        endSession(
-                node,
-                () -> add(new Change.NodeChanged(
-                        node.with(NodeStatus.FAILED, now).at(nextRevision()),
-                        end(node, SessionEnd.Reason.EXPIRED, true))),
-                now);
+        Node failed = node.with(NodeStatus.FAILED, now);
+        endSession(node, () -> put(failed, end(node, SessionEnd.Reason.EXPIRED, true)), now);
     }
 
     /**
@@ -145,13 +140,7 @@ public final class Draft {
 
     /** Replaces the state with an empty one, without a log entry. */
     void erase(long revision, Branches branches, Instant now) {
-        state = NamespaceState.of(
-                revision,
-                Bootstrap.open(1),
-                LeaderRegister.empty(now),
-                NodeMap.empty(),
-                EndedSessions.none(),
-                branches.with(revision));
+        state = NamespaceState.empty(revision, branches.with(revision), now);
     }
 
     private long nextRevision() {

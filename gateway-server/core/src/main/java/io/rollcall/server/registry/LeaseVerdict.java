@@ -18,4 +18,15 @@ public record LeaseVerdict(Session session, Kind kind) {
         /** A failed node is removed from the node list, because the retention period for failed nodes has passed. */
         FORGET
     }
+
+    /** Returns whether the node still has the session and the status for which this verdict was chosen. */
+    boolean appliesTo(Node node) {
+        return node.session().equals(session)
+                && switch (kind) {
+                    case SUSPECT -> node.status() == NodeStatus.ACTIVE;
+                    case RECOVER -> node.status() == NodeStatus.SUSPECTED;
+                    case EXPIRE -> node.isLive();
+                    case FORGET -> !node.isLive();
+                };
+    }
 }

@@ -27,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param revision the number of changes so far, starting at 0
- * @param suspected the number of suspected nodes in {@code nodes}
- * @param failed the number of failed nodes in {@code nodes}
- * @param detailBytes the total size in bytes of the hosts, capabilities and metadata of all {@code nodes}
- * @param detailMemory like {@code detailBytes}, but with the overhead of each string
  * @param branches the branch (a line of history, like a PostgreSQL timeline) on which each revision was created; see
  *     {@link Branches}
  */
@@ -40,25 +36,30 @@ public record NamespaceState(
         LeaderRegister leader,
         NodeMap nodes,
         EndedSessions endedSessions,
-        int suspected,
-        int failed,
-        long detailBytes,
-        long detailMemory,
+        Totals totals,
         Branches branches) {
+    /** Sums over all nodes, which each change updates so that no query has to visit every node. */
+    public record Totals(int suspected, int failed, long detailBytes, long detailMemory) {
+        private static final Totals ZERO = new Totals(0, 0, 0, 0);
+
+        /** Returns the totals after a node has changed. Null means that the node did not, or does not, exist. */
+        private Totals afterChange(@Nullable Node before, @Nullable Node after) {
+            return new Totals(
+                    suspected + countIf(after, NodeStatus.SUSPECTED) - countIf(before, NodeStatus.SUSPECTED),
+                    failed + countIf(after, NodeStatus.FAILED) - countIf(before, NodeStatus.FAILED),
+                    detailBytes + growth(before, after, NodeDetails::bytes),
+                    detailMemory + growth(before, after, NodeDetails::estimatedBytes));
+        }
+    }
 
     /** Returns the state of a namespace in which no node has ever registered. */
     public static NamespaceState empty(Instant now) {
-        return new NamespaceState(
-                0,
-                Bootstrap.open(1),
-                LeaderRegister.empty(now),
-                NodeMap.empty(),
-                EndedSessions.none(),
-                0,
-                0,
-                0,
-                0,
-                Branches.none());
+        return empty(0, Branches.none(), now);
+    }
+
+    static NamespaceState empty(long revision, Branches branches, Instant now) {
+        LeaderRegister leader = LeaderRegister.empty(now);
+        return of(revision, Bootstrap.open(1), leader, NodeMap.empty(), EndedSessions.none(), branches);
     }
 
     /**
@@ -72,27 +73,11 @@ public record NamespaceState(
             NodeMap nodes,
             EndedSessions endedSessions,
             Branches branches) {
-        int suspected = 0;
-        int failed = 0;
-        long detailBytes = 0;
-        long detailMemory = 0;
+        Totals totals = Totals.ZERO;
         for (Node node : nodes.values()) {
-            suspected += countIf(node, NodeStatus.SUSPECTED);
-            failed += countIf(node, NodeStatus.FAILED);
-            detailBytes += node.details().bytes();
-            detailMemory += node.details().estimatedBytes();
+            totals = totals.afterChange(null, node);
         }
-        return new NamespaceState(
-                revision,
-                bootstrap,
-                leader,
-                nodes,
-                endedSessions,
-                suspected,
-                failed,
-                detailBytes,
-                detailMemory,
-                branches);
+        return new NamespaceState(revision, bootstrap, leader, nodes, endedSessions, totals, branches);
     }
 
     /**
@@ -101,16 +86,7 @@ public record NamespaceState(
      */
     public NamespaceState startedAs(long branch) {
         return new NamespaceState(
-                revision,
-                bootstrap,
-                leader,
-                nodes,
-                endedSessions,
-                suspected,
-                failed,
-                detailBytes,
-                detailMemory,
-                branches.startedAs(branch));
+                revision, bootstrap, leader, nodes, endedSessions, totals, branches.startedAs(branch));
     }
 
     /**
@@ -169,7 +145,27 @@ public record NamespaceState(
     }
 
     public int liveCount() {
-        return nodes.size() - failed;
+        return nodes.size() - failed();
+    }
+
+    /** Returns the number of suspected nodes. */
+    public int suspected() {
+        return totals.suspected;
+    }
+
+    /** Returns the number of failed nodes. */
+    public int failed() {
+        return totals.failed;
+    }
+
+    /** Returns the total size in bytes of the hosts, capabilities and metadata of all nodes. */
+    public long detailBytes() {
+        return totals.detailBytes;
+    }
+
+    /** Like {@link #detailBytes}, but with the overhead of each string. */
+    public long detailMemory() {
+        return totals.detailMemory;
     }
 
     /** Returns the node that is currently the leader, if there is one. */
@@ -217,70 +213,26 @@ public record NamespaceState(
         return liveNodes().filter(node -> node.role().isMember() && node.epoch() == bootstrap.epoch());
     }
 
-    NamespaceState with(Node node) {
-        Node before = nodes.get(node.id());
-        return withNodeChange(before, node, nodes.plus(node), node.revision());
-    }
-
-    NamespaceState without(NodeId id, long newRevision) {
-        return withNodeChange(nodes.get(id), null, nodes.minus(id), newRevision);
+    /** Returns the state after a node has changed, or has been removed if {@code node} is null. */
+    NamespaceState withNode(NodeId id, @Nullable Node node, Optional<SessionEnd> ended, long newRevision) {
+        return new NamespaceState(
+                newRevision,
+                bootstrap,
+                leader,
+                node == null ? nodes.minus(id) : nodes.plus(node),
+                ended.map(end -> endedSessions.plus(id, end)).orElse(endedSessions),
+                totals.afterChange(nodes.get(id), node),
+                branches.with(newRevision));
     }
 
     NamespaceState with(LeaderRegister newLeader, long newRevision) {
         return new NamespaceState(
-                newRevision,
-                bootstrap,
-                newLeader,
-                nodes,
-                endedSessions,
-                suspected,
-                failed,
-                detailBytes,
-                detailMemory,
-                branches.with(newRevision));
+                newRevision, bootstrap, newLeader, nodes, endedSessions, totals, branches.with(newRevision));
     }
 
     NamespaceState with(Bootstrap newBootstrap, long newRevision) {
         return new NamespaceState(
-                newRevision,
-                newBootstrap,
-                leader,
-                nodes,
-                endedSessions,
-                suspected,
-                failed,
-                detailBytes,
-                detailMemory,
-                branches.with(newRevision));
-    }
-
-    NamespaceState with(EndedSessions newEndedSessions) {
-        return new NamespaceState(
-                revision,
-                bootstrap,
-                leader,
-                nodes,
-                newEndedSessions,
-                suspected,
-                failed,
-                detailBytes,
-                detailMemory,
-                branches);
-    }
-
-    private NamespaceState withNodeChange(
-            @Nullable Node before, @Nullable Node after, NodeMap newNodes, long newRevision) {
-        return new NamespaceState(
-                newRevision,
-                bootstrap,
-                leader,
-                newNodes,
-                endedSessions,
-                suspected + countIf(after, NodeStatus.SUSPECTED) - countIf(before, NodeStatus.SUSPECTED),
-                failed + countIf(after, NodeStatus.FAILED) - countIf(before, NodeStatus.FAILED),
-                detailBytes + growth(before, after, NodeDetails::bytes),
-                detailMemory + growth(before, after, NodeDetails::estimatedBytes),
-                branches.with(newRevision));
+                newRevision, newBootstrap, leader, nodes, endedSessions, totals, branches.with(newRevision));
     }
 
     /**

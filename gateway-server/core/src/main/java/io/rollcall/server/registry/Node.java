@@ -64,6 +64,10 @@ public record Node(
         return new Node(session, details, status, statusSince, epoch, joinedAt, revision, newRole, timing);
     }
 
+    Node with(NodeDetails newDetails) {
+        return new Node(session, newDetails, status, statusSince, epoch, joinedAt, revision, role, timing);
+    }
+
     Node at(long newRevision) {
         return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision, role, timing);
     }

@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +59,7 @@ public final class NodeMap {
         TreePMap<NodeId, Leaf> leaves = TreePMap.empty();
         for (List<Node> part : Lists.partition(ascending, Leaf.MAX_SIZE)) {
             Node[] nodes = part.toArray(Node[]::new);
-            leaves = leaves.plus(nodes[0].id(), new Leaf(nodes));
+            leaves = leaves.plus(nodes[0].id(), new Leaf(nodes, null));
         }
         return new NodeMap(leaves, ascending.size());
     }
@@ -74,10 +73,6 @@ public final class NodeMap {
         private final Set<NodeStatus> statuses = EnumSet.noneOf(NodeStatus.class);
 
         private volatile @Nullable Object derived;
-
-        private Leaf(Node[] nodes) {
-            this(nodes, null);
-        }
 
         /**
          * @param derived the cached value (see {@link #derived(Function)}) carried over from the leaf that is being
@@ -170,7 +165,7 @@ public final class NodeMap {
     /** Returns a copy of this map that contains the node, replacing any node with the same id. */
     public NodeMap plus(Node node) {
         if (isEmpty()) {
-            return new NodeMap(leaves.plus(node.id(), new Leaf(new Node[] {node})), 1);
+            return of(List.of(node));
         }
         var floor = leaves.floorEntry(node.id());
         var entry = floor == null ? leaves.firstEntry() : floor;
@@ -264,11 +259,7 @@ public final class NodeMap {
 
     @Override
     public int hashCode() {
-        int hash = size;
-        for (Node node : values()) {
-            hash = hash * 31 + Objects.hashCode(node);
-        }
-        return hash;
+        return List.copyOf(values()).hashCode();
     }
 
     @Override

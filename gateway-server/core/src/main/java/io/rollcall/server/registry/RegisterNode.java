@@ -77,13 +77,8 @@ public record RegisterNode(
 
     @Override
     public Map<String, Object> parameters() {
-        return Map.of(
-                "node",
-                id.value(),
-                "incarnation",
-                Incarnation.unsigned(incarnationNumber),
-                "member_of_epoch",
-                memberOfEpoch);
+        Number incarnation = Incarnation.unsigned(incarnationNumber);
+        return Map.of("node", id.value(), "incarnation", incarnation, "member_of_epoch", memberOfEpoch);
     }
 
     @Override
@@ -138,17 +133,8 @@ public record RegisterNode(
     }
 
     private Registration handleRetry(Draft draft, Node node) {
-        Instant activeSince = node.status() == NodeStatus.ACTIVE ? node.statusSince() : now;
-        Node updated = new Node(
-                node.session(),
-                details,
-                NodeStatus.ACTIVE,
-                activeSince,
-                node.epoch(),
-                node.joinedAt(),
-                node.revision(),
-                node.role(),
-                node.timing());
+        Node active = node.status() == NodeStatus.ACTIVE ? node : node.with(NodeStatus.ACTIVE, now);
+        Node updated = active.with(details);
         if (!updated.equals(node)) {
             draft.put(updated);
         }
@@ -225,5 +211,10 @@ public record RegisterNode(
         return incarnationNumber == 0
                 ? new Incarnation(state.revision() + 1, true)
                 : new Incarnation(incarnationNumber, false);
+    }
+
+    /** Returns the node that this request would register in a new session. */
+    Node newNode(Session session, long epoch) {
+        return new Node(session, details, NodeStatus.ACTIVE, now, epoch, now, 0, role, timing);
     }
 }

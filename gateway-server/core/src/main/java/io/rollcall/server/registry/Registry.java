@@ -61,19 +61,6 @@ public final class Registry implements AutoCloseable {
      */
     private final Map<Integer, Ownership> ownerships = new ConcurrentHashMap<>();
 
-    private Registry(
-            RegistryStore store,
-            RegistryWriter writer,
-            List<RegistryListener> listeners,
-            Clock clock,
-            ReadBarrier.Timeout readTimeout) {
-        this.store = store;
-        this.writer = writer;
-        this.listeners = List.copyOf(listeners);
-        this.clock = clock;
-        this.readTimeout = readTimeout;
-    }
-
     /**
      * Loads the store, passes its contents to the listeners, and starts the writer thread. If the store is not shared,
      * this gateway owns all namespaces. If the store is shared, other gateways may own some or all of the namespaces.
@@ -91,13 +78,14 @@ public final class Registry implements AutoCloseable {
             Clock clock,
             Ticker ticker)
             throws IOException {
-        Registry registry = prepare(store, audit, names, listeners, clock, ticker, ReadBarrier.Timeout.THREE_SECONDS);
+        Registry registry =
+                new Registry(store, audit, names, listeners, clock, ticker, ReadBarrier.Timeout.THREE_SECONDS);
         registry.writer.start();
         return registry;
     }
 
     /** Opens the registry like {@link #open}, but does not start the writer thread. */
-    static Registry prepare(
+    Registry(
             RegistryStore store,
             AuditSink audit,
             Collection<NamespaceName> names,
@@ -107,18 +95,19 @@ public final class Registry implements AutoCloseable {
             ReadBarrier.Timeout readTimeout)
             throws IOException {
         Map<NamespaceName, StoredNamespace> stored = store.load();
-        RegistryWriter writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, ticker));
-        Registry registry = new Registry(store, writer, listeners, clock, readTimeout);
-        stored.forEach((name, namespace) -> registry.addNamespace(name, namespace.state()));
-        store.damaged().forEach(registry::markDamaged);
-        store.follow(registry.new StoreFollower());
+        this.store = store;
+        this.writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, ticker));
+        this.listeners = List.copyOf(listeners);
+        this.clock = clock;
+        this.readTimeout = readTimeout;
+
+        stored.forEach((name, namespace) -> addNamespace(name, namespace.state()));
+        store.damaged().forEach(this::markDamaged);
+        store.follow(new StoreFollower());
         writer.runScheduledTasks();
-        names.forEach(name -> registry.serve(
-                name,
-                Optional.ofNullable(stored.get(name))
-                        .map(StoredNamespace::history)
-                        .orElse(List.of())));
-        return registry;
+        for (NamespaceName name : names) {
+            serve(name, stored.containsKey(name) ? stored.get(name).history() : List.of());
+        }
     }
 
     private synchronized NamespaceRegistry addNamespace(NamespaceName name, NamespaceState state) {
@@ -250,25 +239,23 @@ public final class Registry implements AutoCloseable {
     private void follow(NamespaceName name, long branch, List<LogEntry> entries) {
         NamespaceRegistry namespace = getOrCreate(name);
         NamespaceState state = namespace.state().startedAs(branch);
-        List<LogEntry> newEntries = entries.stream()
-                .filter(entry -> entry.revision() > namespace.state().revision())
-                .toList();
+        List<LogEntry> newEntries = unapplied(namespace, entries);
         for (LogEntry entry : newEntries) {
             state = entry.change().applyTo(state);
         }
         publishIfNewer(namespace, state, newEntries);
     }
 
+    private static List<LogEntry> unapplied(NamespaceRegistry namespace, List<LogEntry> entries) {
+        long applied = namespace.state().revision();
+        return entries.stream().filter(entry -> entry.revision() > applied).toList();
+    }
+
     private void replace(NamespaceName name, StoredNamespace stored) {
         NamespaceRegistry namespace = getOrCreate(name);
-        long before = namespace.state().revision();
-        NamespaceState state = stored.state();
-        publishIfNewer(
-                namespace,
-                namespace.isOwner() ? state.startedAs(store.branch(store.slot(name))) : state,
-                stored.history().stream()
-                        .filter(entry -> entry.revision() > before)
-                        .toList());
+        NamespaceState state =
+                namespace.isOwner() ? stored.state().startedAs(store.branch(store.slot(name))) : stored.state();
+        publishIfNewer(namespace, state, unapplied(namespace, stored.history()));
         markIntact(name);
     }
 

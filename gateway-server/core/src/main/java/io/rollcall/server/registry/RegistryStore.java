@@ -1,7 +1,9 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -171,6 +173,19 @@ public interface RegistryStore extends AutoCloseable {
         /** Returns whether all of the namespace's stored data must be replaced with the empty {@link #after}. */
         public boolean isErasure() {
             return entries.isEmpty();
+        }
+
+        /** Returns one key for each node that the entries change. The value is true if a session of the node ended. */
+        public Map<NodeId, Boolean> changedNodes() {
+            Map<NodeId, Boolean> changed = new LinkedHashMap<>();
+            for (LogEntry entry : entries) {
+                if (entry.change() instanceof Change.NodeChanged node) {
+                    changed.merge(node.node().id(), node.ended().isPresent(), Boolean::logicalOr);
+                } else if (entry.change() instanceof Change.NodeRemoved removal) {
+                    changed.merge(removal.node(), removal.ended().isPresent(), Boolean::logicalOr);
+                }
+            }
+            return changed;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -327,15 +328,11 @@ final class RegistryWriter implements AutoCloseable {
     public void close() {
         isClosed = true;
         ready.add(Optional.empty()); // Wake the writer thread so that it notices the shutdown.
-        try {
-            thread.join(SHUTDOWN_TIMEOUT.toMillis());
-            if (thread.isAlive()) {
-                log.error(
-                        "shutdown timed out after {} waiting for a store write; queued changes were not committed",
-                        SHUTDOWN_TIMEOUT);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Uninterruptibles.joinUninterruptibly(thread, SHUTDOWN_TIMEOUT);
+        if (thread.isAlive()) {
+            log.error(
+                    "shutdown timed out after {} waiting for a store write; queued changes were not committed",
+                    SHUTDOWN_TIMEOUT);
         }
     }
 }

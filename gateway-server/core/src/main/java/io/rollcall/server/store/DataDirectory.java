@@ -5,7 +5,6 @@ import io.rollcall.server.base.system.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -21,7 +20,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.spi.FileSystemProvider;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,12 +78,11 @@ public final class DataDirectory implements AutoCloseable {
             // have other uses, as a home directory or /tmp does.
             OwnerOnly.permissionWarning(path).ifPresent(log::warn);
             return new DataDirectory(path, lockFile);
-        } catch (FileSystemException e) {
-            close(lockFile);
-            throw new IOException("data-dir: " + path + " " + describeFailure(e), e);
         } catch (IOException e) {
-            close(lockFile);
-            throw e;
+            if (lockFile != null) {
+                lockFile.close();
+            }
+            throw e instanceof FileSystemException failure ? unusable(path, failure) : e;
         }
     }
 
@@ -130,7 +127,7 @@ public final class DataDirectory implements AutoCloseable {
                 files.checkAccess(path.resolve(LOCK_FILE), AccessMode.READ, AccessMode.WRITE);
             }
         } catch (FileSystemException e) {
-            throw new IOException("data-dir: " + path + " " + describeFailure(e), e);
+            throw unusable(path, e);
         }
         OwnerOnly.permissionWarning(path).ifPresent(log::warn);
     }
@@ -174,8 +171,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static boolean tryLock(FileChannel lockFile) throws IOException {
         try {
-            FileLock lock = lockFile.tryLock();
-            return lock != null;
+            return lockFile.tryLock() != null;
         } catch (OverlappingFileLockException e) {
             return false; // already locked by this process
         }
@@ -194,6 +190,10 @@ public final class DataDirectory implements AutoCloseable {
         return StandardCharsets.UTF_8.decode(buffer.flip()).toString().strip();
     }
 
+    private static IOException unusable(Path path, FileSystemException e) {
+        return new IOException("data-dir: " + path + " " + describeFailure(e), e);
+    }
+
     private static String describeFailure(FileSystemException e) {
         if (e instanceof AccessDeniedException) {
             return "is not writable; give the gateway's user write access, or use a different --data-dir";
@@ -205,12 +205,6 @@ public final class DataDirectory implements AutoCloseable {
                 "cannot be used",
                 e,
                 "check that the disk has free space and that the gateway's user can write to the directory, or use a different --data-dir");
-    }
-
-    private static void close(@Nullable FileChannel lockFile) throws IOException {
-        if (lockFile != null) {
-            lockFile.close();
-        }
     }
 
     /** Releases the lock on the directory. */

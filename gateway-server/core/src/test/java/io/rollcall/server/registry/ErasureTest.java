@@ -24,7 +24,7 @@ class ErasureTest {
 
     @BeforeEach
     void registerANode() throws Exception {
-        registry = Registry.prepare(
+        registry = new Registry(
                 store,
                 new DiscardingAuditSink(),
                 List.of(ALPHA),

@@ -31,7 +31,7 @@ public final class SteppedRegistry {
             Ticker ticker)
             throws IOException {
         this.ticker = ticker;
-        registry = Registry.prepare(
+        registry = new Registry(
                 store,
                 audit,
                 names,

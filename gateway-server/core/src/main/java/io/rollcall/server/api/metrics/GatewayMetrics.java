@@ -37,6 +37,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditTrail;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import io.rollcall.server.tenant.enroll.RequestCounts;
 import java.time.Clock;
@@ -161,7 +162,7 @@ public final class GatewayMetrics implements AutoCloseable {
                         "Whether the audit log can be written (1) or not (0). While this is 0, writes are refused and"
                                 + " other audit events are queued.")
                 .register(meters);
-        Gauge.builder("rollcall.audit.lost", audit, Audit::lost)
+        Gauge.builder("rollcall.audit.lost", audit.trail(), AuditTrail::lost)
                 .description(
                         "Number of dropped audit events whose loss is not yet recorded. Events are dropped when the"
                                 + " queue is full.")

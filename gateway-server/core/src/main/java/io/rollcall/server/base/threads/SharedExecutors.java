@@ -51,7 +51,7 @@ public final class SharedExecutors implements AutoCloseable {
     }
 
     /** Returns a factory of daemon threads that all have the given name. */
-    static ThreadFactory daemon(String name) {
+    public static ThreadFactory daemon(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);

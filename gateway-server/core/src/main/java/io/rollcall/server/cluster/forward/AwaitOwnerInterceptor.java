@@ -27,20 +27,13 @@ import org.jspecify.annotations.Nullable;
  * {@link NoOwnerRetry}. Streaming calls are not intercepted, because they implement their own waiting. Neither
  * are health checks, whose purpose is to report that there is no owner.
  */
-public final class AwaitOwnerInterceptor implements ServerInterceptor {
-    private final NoOwnerRetry retryPolicy;
-    private final Credentials credentials;
+public record AwaitOwnerInterceptor(NoOwnerRetry retryPolicy, Credentials credentials) implements ServerInterceptor {
 
     /** Revalidates a call's credentials before each retry while the call waits for the namespace to have an owner. */
     @FunctionalInterface
     public interface Credentials {
         /** @throws RefusedException if the credentials are no longer valid */
         void requireStillValid(Attributes connection, CallIdentity identity);
-    }
-
-    public AwaitOwnerInterceptor(NoOwnerRetry retryPolicy, Credentials credentials) {
-        this.retryPolicy = retryPolicy;
-        this.credentials = credentials;
     }
 
     @Override

@@ -25,17 +25,12 @@ import java.util.function.BiPredicate;
  *
  * <p>The call is refused if the caller's certificate is blocked, because the forwarding gateway may not have received
  * the block yet (I2).
+ *
+ * @param isBlocked tests whether the certificate with the given holder and serial number is blocked
  */
-public final class ForwardedCallerInterceptor implements ServerInterceptor {
+public record ForwardedCallerInterceptor(BiPredicate<Caller, String> isBlocked) implements ServerInterceptor {
     private static final Metadata.Key<byte[]> CALLER =
             Metadata.Key.of("rollcall-caller-bin", Metadata.BINARY_BYTE_MARSHALLER);
-
-    private final BiPredicate<Caller, String> isBlocked;
-
-    /** @param isBlocked tests whether the certificate with the given holder and serial number is blocked */
-    public ForwardedCallerInterceptor(BiPredicate<Caller, String> isBlocked) {
-        this.isBlocked = isBlocked;
-    }
 
     /** Returns the headers that carry the caller's identity in a forwarded call. */
     public static Metadata header(CallIdentity identity) {

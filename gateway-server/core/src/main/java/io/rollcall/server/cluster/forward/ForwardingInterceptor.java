@@ -32,27 +32,16 @@ import org.jspecify.annotations.Nullable;
  * based it (R1). See {@link io.rollcall.server.registry.ReadBarrier#beforeAnswering}.
  *
  * <p>This interceptor runs immediately before the service, so the messages that it receives are already parsed.
+ *
+ * @param replyExecutor sends the replies, which would otherwise be sent on the registry's writer thread
  */
-final class ForwardingInterceptor implements ServerInterceptor {
-    private final Registry registry;
-    private final Predicate<MethodDescriptor<?, ?>> isChange;
-    private final PeerLinks peers;
-    private final PeerStatistics statistics;
-    private final Executor replyExecutor;
-
-    /** @param replyExecutor sends the replies, which would otherwise be sent on the registry's writer thread */
-    ForwardingInterceptor(
-            Registry registry,
-            Predicate<MethodDescriptor<?, ?>> isChange,
-            PeerLinks peers,
-            PeerStatistics statistics,
-            Executor replyExecutor) {
-        this.replyExecutor = replyExecutor;
-        this.registry = registry;
-        this.isChange = isChange;
-        this.peers = peers;
-        this.statistics = statistics;
-    }
+record ForwardingInterceptor(
+        Registry registry,
+        Predicate<MethodDescriptor<?, ?>> isChange,
+        PeerLinks peers,
+        PeerStatistics statistics,
+        Executor replyExecutor)
+        implements ServerInterceptor {
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -97,9 +86,7 @@ final class ForwardingInterceptor implements ServerInterceptor {
         public void onMessage(Q request) {
             hasRequest = true;
             statistics.recordForwarded(PeerStatistics.CallType.WRITE);
-            forwarded.start(
-                    new ResponseRelay<>(call, namespace, sendTracker),
-                    ForwardedCallerInterceptor.header(CurrentCall.identity()));
+            forwarded.start(new ResponseRelay(), ForwardedCallerInterceptor.header(CurrentCall.identity()));
             forwarded.request(2);
             forwarded.sendMessage(request);
         }
@@ -110,6 +97,47 @@ final class ForwardingInterceptor implements ServerInterceptor {
                 forwarded.halfClose();
             } else {
                 throw Refusal.BAD_MESSAGE.because("the call contains no request message (expected: exactly one)");
+            }
+        }
+
+        private final class ResponseRelay extends ClientCall.Listener<R> {
+
+            private @Nullable R reply;
+
+            @Override
+            public void onMessage(R message) {
+                reply = message;
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                R received = reply;
+                Runnable answer = status.isOk() && received != null
+                        ? () -> send(received)
+                        : () -> RefusalStatus.close(
+                                call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
+                namespace
+                        .barrier()
+                        .beforeAnswering(OwnerRevisionInterceptor.revisionIn(trailers))
+                        .thenRunAsync(answer, replyExecutor);
+            }
+
+            private void send(R received) {
+                try {
+                    call.sendHeaders(new Metadata());
+                    call.sendMessage(received);
+                    call.close(Status.OK, new Metadata());
+                } catch (RuntimeException e) {
+                    call.close(Status.fromThrowable(e), new Metadata());
+                }
+            }
+
+            private RefusedException noResponseError() {
+                return sendTracker.headersSent
+                        ? Refusal.STORE_UNAVAILABLE.because(
+                                "the gateway that owns the namespace did not respond, so it is unknown whether the"
+                                        + " change was applied; retry the request")
+                        : NamespaceRegistry.notOwner();
             }
         }
     }
@@ -129,55 +157,6 @@ final class ForwardingInterceptor implements ServerInterceptor {
                     headersSent = true;
                 }
             };
-        }
-    }
-
-    private final class ResponseRelay<R> extends ClientCall.Listener<R> {
-        private final ServerCall<?, R> call;
-        private final NamespaceRegistry namespace;
-        private final SendTracker sendTracker;
-        private @Nullable R reply;
-
-        ResponseRelay(ServerCall<?, R> call, NamespaceRegistry namespace, SendTracker sendTracker) {
-            this.namespace = namespace;
-            this.call = call;
-            this.sendTracker = sendTracker;
-        }
-
-        @Override
-        public void onMessage(R message) {
-            reply = message;
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            R received = reply;
-            Runnable answer = status.isOk() && received != null
-                    ? () -> send(received)
-                    : () -> RefusalStatus.close(
-                            call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
-            namespace
-                    .barrier()
-                    .beforeAnswering(OwnerRevisionInterceptor.revisionIn(trailers))
-                    .thenRunAsync(answer, replyExecutor);
-        }
-
-        private void send(R received) {
-            try {
-                call.sendHeaders(new Metadata());
-                call.sendMessage(received);
-                call.close(Status.OK, new Metadata());
-            } catch (RuntimeException e) {
-                call.close(Status.fromThrowable(e), new Metadata());
-            }
-        }
-
-        private RefusedException noResponseError() {
-            return sendTracker.headersSent
-                    ? Refusal.STORE_UNAVAILABLE.because(
-                            "the gateway that owns the namespace did not respond, so it is unknown whether the change was"
-                                    + " applied; retry the request")
-                    : NamespaceRegistry.notOwner();
         }
     }
 }

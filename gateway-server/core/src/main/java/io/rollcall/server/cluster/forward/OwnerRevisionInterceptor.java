@@ -27,15 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Attach this interceptor to a service. The interceptors of a port receive requests that are not parsed yet.
  */
-public final class OwnerRevisionInterceptor implements ServerInterceptor {
+public record OwnerRevisionInterceptor(Registry registry) implements ServerInterceptor {
     private static final Metadata.Key<byte[]> REVISION =
             Metadata.Key.of("rollcall-revision-bin", Metadata.BINARY_BYTE_MARSHALLER);
-
-    private final Registry registry;
-
-    public OwnerRevisionInterceptor(Registry registry) {
-        this.registry = registry;
-    }
 
     /** Returns the owner's revision, or 0 if the trailers do not contain it. */
     static long revisionIn(Metadata trailers) {

@@ -1,6 +1,5 @@
 package io.rollcall.server.cluster.forward;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -8,7 +7,7 @@ import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.server.access.expiry.ExpiringFile;
 import io.rollcall.server.access.transport.EventLoops;
-import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -54,23 +53,21 @@ public final class PeerForwarding implements Forwarding {
     private final PeerStatistics statistics;
 
     public PeerForwarding(
-            GatewayConfig config,
+            BasePart base,
             PeerNetwork network,
             PeerDirectory directory,
             ReplicaComparison replicas,
             Registry registry,
-            Leases leases,
-            SharedExecutors threads,
-            Ticker ticker) {
+            Leases leases) {
         this.network = network;
         this.directory = directory;
         this.replicas = replicas;
         this.registry = registry;
         this.leases = leases;
-        this.threads = threads;
+        this.threads = base.threads();
         this.statistics = new PeerStatistics(network.links());
-        this.noOwnerRetry = NoOwnerRetry.of(
-                config.get(Setting.CLUSTER_LEASE_TTL).plus(FAILOVER_MARGIN), ticker, threads.timers, threads.lists);
+        Duration maxWait = base.config().get(Setting.CLUSTER_LEASE_TTL).plus(FAILOVER_MARGIN);
+        this.noOwnerRetry = NoOwnerRetry.of(maxWait, base.ticker(), threads.timers, threads.lists);
     }
 
     @Override

@@ -19,33 +19,20 @@ import java.util.function.BooleanSupplier;
 /**
  * Renews the leases of nodes whose namespace is owned by another gateway, by forwarding their heartbeats to that
  * gateway. Thread-safe.
+ *
+ * @param isServing returns false once this gateway is shutting down. Heartbeat streams that break after that point
+ *     are not reported to the namespace's owner, because the owner would then suspect healthy nodes.
+ * @param deferredExecutor sends delayed heartbeat responses. A response is delayed until this gateway's copy of the
+ *     namespace has caught up with the owner's. Without this executor, the registry's writer thread would send
+ *     these responses.
  */
-final class PeerLeases implements RemoteLeases {
-    private final PeerLinks peers;
-    private final PeerStatistics statistics;
-    private final Registry registry;
-    private final BooleanSupplier isServing;
-    private final Executor deferredExecutor;
-
-    /**
-     * @param isServing returns false once this gateway is shutting down. Heartbeat streams that break after that point
-     *     are not reported to the namespace's owner, because the owner would then suspect healthy nodes.
-     * @param deferredExecutor sends delayed heartbeat responses. A response is delayed until this gateway's copy of the
-     *     namespace has caught up with the owner's. Without this executor, the registry's writer thread would send
-     *     these responses.
-     */
-    PeerLeases(
-            PeerLinks peers,
-            PeerStatistics statistics,
-            Registry registry,
-            BooleanSupplier isServing,
-            Executor deferredExecutor) {
-        this.peers = peers;
-        this.statistics = statistics;
-        this.registry = registry;
-        this.isServing = isServing;
-        this.deferredExecutor = deferredExecutor;
-    }
+record PeerLeases(
+        PeerLinks peers,
+        PeerStatistics statistics,
+        Registry registry,
+        BooleanSupplier isServing,
+        Executor deferredExecutor)
+        implements RemoteLeases {
 
     @Override
     public CompletableFuture<Optional<RenewableSession>> renew(

@@ -12,12 +12,7 @@ import io.rollcall.server.registry.Registry;
  * Refuses a forwarded write with {@code NOT_OWNER} if this gateway does not serve the caller's namespace. The
  * forwarding gateway then retries the write until the namespace's record has reached this gateway.
  */
-public final class ServedNamespaceInterceptor implements ServerInterceptor {
-    private final Registry registry;
-
-    public ServedNamespaceInterceptor(Registry registry) {
-        this.registry = registry;
-    }
+public record ServedNamespaceInterceptor(Registry registry) implements ServerInterceptor {
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

@@ -1,7 +1,6 @@
 package io.rollcall.server.cluster.membership;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.store.etcd.Etcd;
@@ -118,11 +117,7 @@ public final class AbsentGateways {
     /** Deletes the record, unless its gateway has returned and rewritten the record. */
     private boolean forget(LastRecord record) throws EtcdException {
         ByteString key = keys.lastRecord(record.gateway().id());
-        boolean isDeleted = etcd.txn(TxnRequest.newBuilder()
-                        .addCompare(Requests.hasModRevision(key, record.modRevision()))
-                        .addSuccess(Requests.delete(key))
-                        .build())
-                .getSucceeded();
+        boolean isDeleted = etcd.writeIf(key, record.modRevision(), Requests.delete(key));
         if (isDeleted) {
             // The administrator's next page may be rendered before the watch event arrives.
             records.remove(key, record);

@@ -16,27 +16,17 @@ import java.util.Optional;
  * another gateway advertises the same address, or if the address is a loopback address and another gateway runs on
  * another machine. The methods may block, and throw {@link IllegalArgumentException} to refuse the address.
  */
-public final class AddressConflicts {
+public record AddressConflicts(Membership membership, LocalNetwork network, Ticker ticker) {
     /** A gateway that is running republishes its record within this time. */
     private static final Duration REPUBLISH_TIMEOUT = MemberPublisher.PUBLISH_INTERVAL.multipliedBy(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-    private final Membership membership;
-    private final LocalNetwork network;
-    private final Ticker ticker;
 
     private record Conflict(Member other, String problem) {
         IllegalArgumentException refusal() {
             return new IllegalArgumentException("advertise-host: " + problem
                     + "; set host, advertise-host or advertise-ports so that other gateways reach this gateway");
         }
-    }
-
-    public AddressConflicts(Membership membership, LocalNetwork network, Ticker ticker) {
-        this.membership = membership;
-        this.network = network;
-        this.ticker = ticker;
     }
 
     /** Checks the address that a restart with a changed configuration would advertise (I3). */

@@ -2,7 +2,6 @@ package io.rollcall.server.cluster.membership;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.KeyValue;
-import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
@@ -48,15 +47,11 @@ public final class GatewayIdLock {
 
     /** Attaches the lock to the lease, and returns false if another process uses the id. */
     boolean tryAcquire(long lease) throws EtcdException {
-        return etcd.txn(TxnRequest.newBuilder()
-                        .addCompare(Requests.hasModRevision(key, 0))
-                        .addSuccess(Requests.put(key, directory, lease))
-                        .build())
-                .getSucceeded();
+        return etcd.writeIf(key, 0, Requests.put(key, directory, lease));
     }
 
     boolean isFree() throws EtcdException {
-        return read(key).getModRevision() == 0;
+        return !etcd.exists(key);
     }
 
     /**
@@ -71,29 +66,24 @@ public final class GatewayIdLock {
      * @throws IOException if the holder is running; the message explains what to do
      */
     void awaitFree() throws IOException {
-        KeyValue holder = read(key);
+        KeyValue holder = etcd.get(key);
         if (!directory.isEmpty() && holder.getValue().equals(directory)) {
             etcd.revoke(holder.getLease());
         }
-        long publishedAt = read(memberKey).getModRevision();
+        long publishedAt = etcd.get(memberKey).getModRevision();
         if (isFree()) {
             return;
         }
         log.info("another process has used gateway id {} recently; waiting to see whether it still runs", gateway);
         do {
             pause();
-            KeyValue member = read(memberKey);
+            KeyValue member = etcd.get(memberKey);
             if (member.getModRevision() > publishedAt) {
                 throw new IOException("gateway id " + gateway + " is in use by the running gateway at "
                         + Member.read(member.getValue()).nodes()
                         + ", so one data directory is a copy of the other; " + REMEDY);
             }
         } while (!isFree());
-    }
-
-    /** Returns an instance with the mod revision 0 if the key does not exist. */
-    private KeyValue read(ByteString name) throws EtcdException {
-        return etcd.range(Requests.get(name)).getKvsList().stream().findFirst().orElse(KeyValue.getDefaultInstance());
     }
 
     private void pause() throws InterruptedIOException {

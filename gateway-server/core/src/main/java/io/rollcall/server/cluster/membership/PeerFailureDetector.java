@@ -22,30 +22,15 @@ import org.slf4j.LoggerFactory;
  * Detects that a peer's process has exited, and revokes the peer's etcd lease so that failover starts immediately. A
  * peer is presumed dead if its peer port refuses connections. A peer that is only hung or unreachable keeps its
  * namespaces until its lease expires. Thread-safe.
+ *
+ * @param owners returns the ids of the gateways that own namespaces. Only these gateways are probed.
+ * @param background an executor whose tasks may block on the network
  */
-public final class PeerFailureDetector {
+public record PeerFailureDetector(
+        Etcd etcd, Membership membership, Supplier<Set<String>> owners, LocalNetwork network, Executor background) {
     private static final Logger log = LoggerFactory.getLogger(PeerFailureDetector.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final long SECOND_PROBE_DELAY_MILLIS = 200;
-
-    private final Etcd etcd;
-    private final Membership membership;
-    private final Supplier<Set<String>> owners;
-    private final LocalNetwork network;
-    private final Executor background;
-
-    /**
-     * @param owners returns the ids of the gateways that own namespaces. Only these gateways are probed.
-     * @param background an executor whose tasks may block on the network
-     */
-    public PeerFailureDetector(
-            Etcd etcd, Membership membership, Supplier<Set<String>> owners, LocalNetwork network, Executor background) {
-        this.etcd = etcd;
-        this.membership = membership;
-        this.owners = owners;
-        this.network = network;
-        this.background = background;
-    }
 
     /**
      * Probes a gateway's peer port after a connection to it was lost. That gateway must have responded on the

@@ -6,7 +6,6 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdException;
-import io.rollcall.server.store.etcd.Requests;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -117,9 +116,7 @@ final class OwnershipPeriod implements Ownership {
 
     private boolean isConfirmed() {
         try {
-            return etcd.range(Requests.get(slot)).getKvsList().stream()
-                            .anyMatch(value -> value.getModRevision() == token)
-                    && !hasEnded;
+            return etcd.get(slot).getModRevision() == token && !hasEnded;
         } catch (EtcdException e) {
             log.debug("cannot confirm slot ownership with etcd", e);
             return false;

@@ -3,22 +3,21 @@ package io.rollcall.server.cluster.peer;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
-import io.rollcall.server.access.auth.IdentityListener;
 import io.rollcall.server.access.expiry.ExpiringFile;
 import io.rollcall.server.access.transport.EventLoops;
 import io.rollcall.server.access.transport.SocketTracker;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.error.RefusalListener;
 import io.rollcall.server.base.reload.FileWatch;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.reload.WatchedFiles;
 import io.rollcall.server.base.reload.WatchedFiles.Outcome;
-import java.time.Clock;
+import io.rollcall.server.store.audit.Audit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -57,18 +56,12 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     /**
      * Loads the TLS files, but does not listen yet.
      *
-     * @param handshakes receives the failed handshakes on the peer port
-     * @param refusals receives the calls that are refused because they do not come from a running gateway
+     * @param audit records failed handshakes on the peer port, and calls that do not come from a running gateway
      * @throws IllegalArgumentException if a TLS file cannot be used; the message names the file
      */
-    public PeerNetwork(
-            GatewayConfig config,
-            PeerDirectory directory,
-            IdentityListener handshakes,
-            RefusalListener refusals,
-            ReloadReports reports,
-            Clock clock,
-            Ticker ticker) {
+    public PeerNetwork(BasePart base, PeerDirectory directory, Audit audit, ReloadReports reports) {
+        GatewayConfig config = base.config();
+        Ticker ticker = base.ticker();
         this.host = config.get(Setting.HOST);
         this.port = config.get(Setting.PEER_PORT);
         // A peer that has exited leaves the gateway cluster after one TTL of its etcd lease, so it is never reported.
@@ -80,16 +73,16 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
                 Stream.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY, Setting.PEER_CA, Setting.PEER_CRL)
                         .flatMap(setting -> config.get(setting).stream())
                         .toList());
-        this.trust = new PeerTrust(config, clock);
-        this.tls = new PeerPortTls(config, trust, clock);
+        this.trust = new PeerTrust(config, base.clock());
+        this.tls = new PeerPortTls(config, trust, base.clock());
         this.files = new WatchedFiles(watch, reports, Subject.of(AlarmType.PEERS), () -> INVALID_FILES_ALARM, () -> {
             tls.reload();
             return Outcome.APPLIED;
         });
         this.idCheck = new GatewayIdCheck(directory.membership().self());
         this.links = new PeerLinks(directory, to -> tls.connect(to.address(), to.id(), idCheck.callsTo(to)), ticker);
-        this.authentication = new PeerInterceptor(trust, directory.membership()::isRunning, refusals);
-        this.sockets = SocketTracker.forPeers(handshakes, ticker);
+        this.authentication = new PeerInterceptor(trust, directory.membership()::isRunning, audit.refusals());
+        this.sockets = SocketTracker.forPeers(audit.access(), ticker);
     }
 
     public PeerLinks links() {

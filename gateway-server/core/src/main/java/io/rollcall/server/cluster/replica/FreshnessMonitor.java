@@ -5,8 +5,6 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.ReplicaFreshness;
 import java.util.Objects;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,24 +19,16 @@ final class FreshnessMonitor {
     private final ReplicaFreshness freshness;
     private final BooleanSupplier isReplicating;
     private final Alarms alarms;
-    private final ScheduledExecutorService timer;
 
     /** The first error of the current outage, or null. Later errors would change the alarm, and so be logged. */
     private @Nullable String failure;
 
     private long laggingProbes;
 
-    /** @param timer a dedicated thread, because a delayed probe would make the state stale */
-    FreshnessMonitor(
-            ReplicaFreshness freshness, BooleanSupplier isReplicating, Alarms alarms, ScheduledExecutorService timer) {
+    FreshnessMonitor(ReplicaFreshness freshness, BooleanSupplier isReplicating, Alarms alarms) {
         this.freshness = freshness;
         this.isReplicating = isReplicating;
         this.alarms = alarms;
-        this.timer = timer;
-    }
-
-    void start() {
-        timer.scheduleWithFixedDelay(this::check, 0, ReplicaFreshness.PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     void check() {

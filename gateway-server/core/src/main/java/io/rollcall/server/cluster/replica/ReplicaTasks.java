@@ -2,31 +2,61 @@ package io.rollcall.server.cluster.replica;
 
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.etcd.EtcdStore;
+import io.rollcall.server.store.etcd.ReplicaFreshness;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs this package's tasks. Each has its own thread, because it can block for seconds and must not delay another. */
 public final class ReplicaTasks implements Closeable {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaTasks.class);
+
+    /** A fixed interval limits the load that callers can put on etcd. */
+    private static final Duration POSITION_INTERVAL = Duration.ofMillis(500);
+
     private final SharedTimer probeTimer = new SharedTimer("gateway-etcd-probe");
     private final SharedTimer positionTimer = new SharedTimer("gateway-positions");
     private final SharedTimer saveTimer = new SharedTimer("gateway-etcd-seen");
     private final FreshnessMonitor freshness;
-    private final PositionVerifier positions;
+    private final EtcdStore store;
     private final SeenStateSaver seenState;
 
     public ReplicaTasks(EtcdStore store, Alarms alarms) {
-        freshness = new FreshnessMonitor(store.freshness(), store::isReplicating, alarms, probeTimer);
-        positions = new PositionVerifier(store, positionTimer);
+        this.store = store;
+        freshness = new FreshnessMonitor(store.freshness(), store::isReplicating, alarms);
+
         seenState = new SeenStateSaver(store, saveTimer);
     }
 
     public void start(Registry registry) {
-        freshness.start();
-        positions.start(registry);
+        probeTimer.scheduleWithFixedDelay(
+                freshness::check, 0, ReplicaFreshness.PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        positionTimer.scheduleWithFixedDelay(
+                () -> registry.all().forEach(this::verifyPositions),
+                0,
+                POSITION_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
         seenState.start();
+    }
+
+    /** Releases the reads that wait for a revision that etcd does not have, such as one lost in a restore (R1). */
+    private void verifyPositions(NamespaceRegistry namespace) {
+        try {
+            namespace.barrier().verifyPositions(() -> store.readRevision(namespace.name()));
+        } catch (IOException e) {
+            // The waiting reads are refused when they time out, and an alarm reports the outage.
+            log.atDebug()
+                    .addKeyValue("namespace", namespace.name())
+                    .setCause(e)
+                    .log("cannot read the revision of namespace {} from etcd", namespace.name());
+        }
     }
 
     /** Stops the tasks, and saves the seen state one last time. Close the store first. */

@@ -3,7 +3,6 @@
  *
  * <pre>
  *   FreshnessMonitor   confirms that the replica is current, and raises an alarm if it is not (R2)
- *   PositionVerifier   releases reads that wait for a revision that etcd does not have (R1)
  *   SeenStateSaver     saves what the replica has seen, so that a restore of etcd is detected after a restart (D3)
  * </pre>
  */

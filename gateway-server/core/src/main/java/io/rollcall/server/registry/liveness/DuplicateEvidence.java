@@ -3,6 +3,7 @@ package io.rollcall.server.registry.liveness;
 import io.rollcall.server.registry.SessionEnd;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -87,9 +88,6 @@ final class DuplicateEvidence {
 
     /** Returns the node's current and previous address. */
     String addresses() {
-        TreeSet<String> both = new TreeSet<>();
-        both.add(address);
-        both.add(previousAddress);
-        return String.join(" and ", both);
+        return String.join(" and ", new TreeSet<>(List.of(address, previousAddress)));
     }
 }

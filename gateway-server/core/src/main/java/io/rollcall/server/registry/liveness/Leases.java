@@ -13,12 +13,12 @@ import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,7 +182,7 @@ public final class Leases implements RegistryListener {
      */
     public int heartbeatAgeP99Millis(NamespaceName namespace) {
         long now = ticker.read();
-        long[] ages = StreamSupport.stream(all(namespace).spliterator(), false)
+        long[] ages = all(namespace).stream()
                 .filter(lease -> !lease.hasEnded())
                 .mapToLong(lease -> lease.heartbeatAge(now))
                 .sorted()
@@ -219,7 +219,7 @@ public final class Leases implements RegistryListener {
      * Returns a live view of a namespace's leases, which is empty unless this gateway is the owner. Leases may change
      * during iteration.
      */
-    Iterable<Lease> all(NamespaceName namespace) {
+    Collection<Lease> all(NamespaceName namespace) {
         NamespaceLeases owned = namespaces.get(namespace);
         return owned == null ? List.of() : owned.byNode().values();
     }

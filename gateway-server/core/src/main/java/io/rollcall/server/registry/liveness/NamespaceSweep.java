@@ -1,6 +1,5 @@
 package io.rollcall.server.registry.liveness;
 
-import com.google.common.collect.Streams;
 import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Session;
@@ -157,7 +156,7 @@ final class NamespaceSweep {
     }
 
     private long countReconnecting() {
-        return Streams.stream(leases.all(namespace.name()))
+        return leases.all(namespace.name()).stream()
                 .filter(Lease::awaitsFirstHeartbeat)
                 .count();
     }

@@ -113,10 +113,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
 
     private void logAccepted(Kind kind, CallIdentity identity) {
         if (limiter.tryAcquire(kind, identity.namespace(), "ACCEPTED", CONNECTION_BUDGET)) {
-            trail.enqueue(AuditEvent.of(clock.instant(), kind)
-                    .in(identity.namespace())
-                    .by(identity)
-                    .accepted());
+            trail.enqueue(event(kind, identity).accepted());
         }
     }
 
@@ -125,8 +122,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         remember(identity, cause);
         String reason = cause.refusal().name();
         if (limiter.tryAcquire(Kind.DISCONNECTED, identity.namespace(), reason, CONNECTION_BUDGET)) {
-            AuditEvent event = AuditEvent.of(clock.instant(), Kind.DISCONNECTED).in(identity.namespace());
-            trail.enqueue(withRefusal(event.by(identity), cause));
+            trail.enqueue(withRefusal(event(Kind.DISCONNECTED, identity), cause));
         }
     }
 
@@ -224,8 +220,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
                 : limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET);
         if (isWithinBudget) {
             CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;
-            AuditEvent event = AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace());
-            trail.enqueue(withRefusal(event.by(identity).with("method", method), refusal));
+            trail.enqueue(withRefusal(event(Kind.REFUSAL, identity).with("method", method), refusal));
         }
     }
 
@@ -234,5 +229,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         return refusal.diagnosis()
                 .map(diagnosis -> event.with("cause", diagnosis.cause().name()).with("detail", diagnosis.detail()))
                 .orElse(event);
+    }
+
+    private AuditEvent event(Kind kind, CallIdentity identity) {
+        return AuditEvent.of(clock.instant(), kind).in(identity.namespace()).by(identity);
     }
 }

@@ -1,16 +1,18 @@
 package io.rollcall.server.store.audit;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.access.auth.IdentityListener;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.expiry.Lockout;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusalListener;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.reload.ReloadListener;
+import io.rollcall.server.base.system.Version;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.AuditSink;
@@ -25,9 +27,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,8 +62,8 @@ public final class Audit implements AutoCloseable {
     private final AuditRateLimiter limiter;
     private final AuditTrail trail;
     private final AuditReader reader;
-    private final Checkpoints checkpoints;
-    private final AuditRetention retention;
+    final Checkpoints checkpoints;
+    final AuditRetention retention;
     private final ChangeAudit changes;
     private final AccessAudit access;
     private final LastRefusals lastRefusals;
@@ -101,28 +101,18 @@ public final class Audit implements AutoCloseable {
     /**
      * Opens the log in the gateway's data directory and records the startup.
      *
-     * @param store the embedded store, whose database then holds the log; empty with any other store. It must be closed
+     * @param store the embedded store, whose database then holds the log; null with any other store. It must be closed
      *     after the log.
-     * @param clock the wall clock, for timestamps
-     * @param ticker the monotonic clock, for rate limits
-     * @param version the gateway's version
      * @throws IOException if the log cannot be written; the message includes a remedy
      */
-    public static Audit open(
-            Path dataDir,
-            Optional<SqliteStore> store,
-            AuditSettings settings,
-            Clock clock,
-            Ticker ticker,
-            String version,
-            Alarms alarms)
-            throws IOException {
-        Audit audit = new Audit(dataDir, store.orElse(null), settings, clock, ticker, alarms);
+    public static Audit open(BasePart base, Path dataDir, @Nullable SqliteStore store) throws IOException {
+        AuditSettings settings = AuditSettings.from(base.config());
+        Audit audit = new Audit(dataDir, store, settings, base.clock(), base.ticker(), base.alarms());
         try {
             if (settings.isStreamed()) {
                 audit.stream = new AuditStream(audit.reader, System.out, dataDir, CLOSE_TIMEOUT);
             }
-            audit.recordStartup(version);
+            audit.recordStartup(Version.current());
         } catch (IOException | RuntimeException | Error e) {
             try {
                 audit.release();
@@ -186,14 +176,6 @@ public final class Audit implements AutoCloseable {
         return reader;
     }
 
-    Checkpoints checkpoints() {
-        return checkpoints;
-    }
-
-    AuditRetention retention() {
-        return retention;
-    }
-
     /** Returns the head of the latest checkpoint, in the form that {@code audit verify --head} accepts. */
     public String head() {
         return checkpoints.head().toString();
@@ -238,32 +220,11 @@ public final class Audit implements AutoCloseable {
     }
 
     /**
-     * Sets a listener to call after each logged event, except for registry changes. The listener receives the event's
-     * namespace, if any, and must not block.
-     */
-    public void onEvent(Consumer<Optional<NamespaceName>> listener) {
-        trail.onEvent(listener);
-    }
-
-    /**
      * Returns whether the audit log is writable. While the log is unwritable, registry changes are refused and other
      * audit events wait in a queue. Never blocks.
      */
     public boolean isWritable() {
         return trail.isWritable();
-    }
-
-    /** Returns the number of writes that have failed since startup. Never blocks. */
-    public long failures() {
-        return trail.failures();
-    }
-
-    /**
-     * Returns the number of audit events that were dropped because the queue was full. The count is reset once it has
-     * been written to the audit log.
-     */
-    public long lost() {
-        return trail.lost();
     }
 
     /**
@@ -318,13 +279,16 @@ public final class Audit implements AutoCloseable {
         }
         retention.stop();
         // Do not interrupt the threads, because an interrupt would make a running disk flush fail.
-        writer.shutdown();
-        changeWriter.shutdown();
-        maintenance.shutdown();
+        List<SharedTimer> timers = List.of(writer, changeWriter, maintenance);
+        timers.forEach(SharedTimer::shutdown);
         try {
-            awaitTermination(writer);
-            awaitTermination(changeWriter);
-            awaitTermination(maintenance);
+            for (SharedTimer timer : timers) {
+                if (!Uninterruptibles.awaitTerminationUninterruptibly(timer, CLOSE_TIMEOUT)) {
+                    log.warn(
+                            "{} is still waiting for the disk",
+                            timer.heartbeat().name());
+                }
+            }
             trail.flush();
             changes.finishSummaries();
             flushSummaries();
@@ -332,16 +296,6 @@ public final class Audit implements AutoCloseable {
             checkpoints.writeIfChanged();
         } finally {
             release();
-        }
-    }
-
-    private static void awaitTermination(SharedTimer timer) {
-        try {
-            if (!timer.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.warn("{} is still waiting for the disk", timer.heartbeat().name());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

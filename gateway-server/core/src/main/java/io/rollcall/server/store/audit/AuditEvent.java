@@ -232,10 +232,6 @@ public final class AuditEvent {
         return kind;
     }
 
-    boolean hasKind(Kind expected) {
-        return kind == expected;
-    }
-
     Map<String, Object> fields() {
         return Collections.unmodifiableMap(fields);
     }

@@ -101,16 +101,12 @@ public final class AuditRateLimiter {
 
     /** Removes and returns the summary events whose counting period has ended, so that they can be logged. */
     List<AuditEvent> drainDue() {
-        List<AuditEvent> summaries = drain(false);
-        summaries.addAll(registrations.drainDue());
-        return summaries;
+        return drain(false);
     }
 
     /** Removes and returns all summary events, even if their counting period has not ended.  */
     List<AuditEvent> drainAll() {
-        List<AuditEvent> summaries = drain(true);
-        summaries.addAll(registrations.drainAll());
-        return summaries;
+        return drain(true);
     }
 
     private List<AuditEvent> drain(boolean includeUnfinished) {
@@ -124,6 +120,7 @@ public final class AuditRateLimiter {
                 }
             }
         });
+        summaries.addAll(registrations.drain(includeUnfinished));
         return summaries;
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.audit;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.text.Printable;
 import java.io.IOException;
@@ -109,11 +110,7 @@ final class AuditStream implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closed.countDown();
-        try {
-            thread.join(closeTimeout.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread, closeTimeout);
         if (thread.isAlive()) {
             log.warn("standard output is blocked; the remaining audit records are streamed after the next start");
             savePosition();

@@ -65,7 +65,7 @@ final class AuditTables {
         List<Position> positions = new ArrayList<>(events.size());
         Map<String, Chain> changed = new HashMap<>();
         for (AuditEvent event : events) {
-            Chain chain = insert(event.hasKind(Kind.CHECKPOINT) ? event.with("heads", heads()) : event);
+            Chain chain = insert(event.kind() == Kind.CHECKPOINT ? event.with("heads", heads()) : event);
             changed.put(chain.name(), chain);
             positions.add(new Position(lastId, chain.head()));
         }

@@ -322,7 +322,7 @@ public final class AuditTrail {
             log.info("the audit log is writable again after {}", Duration.between(since, clock.instant()));
         }
         for (AuditEvent event : written) {
-            if (!event.hasKind(Kind.CHANGE) && !event.hasKind(Kind.CHECKPOINT)) {
+            if (event.kind() != Kind.CHANGE && event.kind() != Kind.CHECKPOINT) {
                 // The transaction has committed, so the caller must not see a failure.
                 CatchAll.failureOf(() -> listener.accept(event.visibleTo()))
                         .ifPresent(failure -> log.error("a listener for audit events failed", failure));
@@ -330,18 +330,24 @@ public final class AuditTrail {
         }
     }
 
-    /** See {@link Audit#onEvent}. */
-    void onEvent(Consumer<Optional<NamespaceName>> newListener) {
+    /**
+     * Sets a listener to call after each logged event, except for registry changes. The listener receives the event's
+     * namespace, if any, and must not block.
+     */
+    public void onEvent(Consumer<Optional<NamespaceName>> newListener) {
         listener = newListener;
     }
 
-    /** See {@link Audit#lost}. */
-    long lost() {
+    /**
+     * Returns the number of audit events that were dropped because the queue was full. The count is reset once it has
+     * been written to the audit log.
+     */
+    public long lost() {
         return lost.sum();
     }
 
-    /** See {@link Audit#failures}. */
-    long failures() {
+    /** Returns the number of writes that have failed since startup. Never blocks. */
+    public long failures() {
         return failures.sum();
     }
 

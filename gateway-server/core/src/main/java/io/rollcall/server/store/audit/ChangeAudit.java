@@ -1,5 +1,6 @@
 package io.rollcall.server.store.audit;
 
+import com.google.common.collect.Lists;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.CommandOutcome;
@@ -139,8 +140,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         if (entries.isEmpty()) {
             events.add(event(Kind.NAMESPACE_ERASED, outcome));
         }
-        for (int from = 0; from < entries.size(); from += MAX_CHANGES_PER_RECORD) {
-            List<LogEntry> part = entries.subList(from, Math.min(entries.size(), from + MAX_CHANGES_PER_RECORD));
+        for (List<LogEntry> part : Lists.partition(entries, MAX_CHANGES_PER_RECORD)) {
             events.add(event(Kind.CHANGE, outcome)
                     .with("changes", part.stream().map(ChangeFields::of).toList()));
         }
@@ -178,7 +178,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
      */
     void finishSummaries() {
         summarizeUnresolved();
-        trail.enqueueGuaranteed(limiter.registrations().drainAll());
+        trail.enqueueGuaranteed(limiter.registrations().drain(true));
     }
 
     private void summarizeUnresolved() {

@@ -35,11 +35,11 @@ public final class ChangeFields {
         Change change = entry.change();
         if (change instanceof Change.NodeChanged changed) {
             fields.node(changed.node());
-            changed.ended().ifPresent(fields::ended);
+
         } else if (change instanceof Change.NodeRemoved removal) {
             fields.put("node", removal.node().value());
             fields.put("status", "removed");
-            removal.ended().ifPresent(fields::ended);
+
         } else if (change instanceof Change.LeaderChanged changed) {
             fields.leader(changed.leader());
         } else if (change instanceof Change.BootstrapChanged changed) {
@@ -47,6 +47,7 @@ public final class ChangeFields {
         } else {
             throw new IllegalStateException("unknown change " + change.getClass());
         }
+        change.ended().ifPresent(fields::ended);
         return fields.fields;
     }
 

@@ -90,19 +90,13 @@ final class RegistrationSummarizer {
         return new Key(outcome.namespace(), changed.node().id().value());
     }
 
-    /** Stops tracking each node whose time window has ended, and returns the summary events for those nodes. */
-    List<AuditEvent> drainDue() {
-        return drainUpTo(ticker.read() - WINDOW_NANOS);
-    }
-
     /**
-     * Stops tracking all nodes, even if their time windows have not ended, and returns their summary events.
+     * Stops tracking each node whose time window has ended, and returns the summary events for those nodes.
+     *
+     * @param includeUnfinished whether to end all windows now
      */
-    List<AuditEvent> drainAll() {
-        return drainUpTo(ticker.read());
-    }
-
-    private List<AuditEvent> drainUpTo(long latest) {
+    List<AuditEvent> drain(boolean includeUnfinished) {
+        long latest = ticker.read() - (includeUnfinished ? 0 : WINDOW_NANOS);
         List<AuditEvent> summaries = new ArrayList<>();
         for (Key key : windows.keySet()) {
             windows.computeIfPresent(key, (same, window) -> {

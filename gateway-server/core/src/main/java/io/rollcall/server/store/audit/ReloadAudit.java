@@ -11,14 +11,7 @@ import java.util.Map;
  * Records each reload of a configuration file in the audit log. The event is queued rather than written synchronously,
  * because the reload has already taken effect.
  */
-final class ReloadAudit implements ReloadListener {
-    private final AuditTrail trail;
-    private final Clock clock;
-
-    ReloadAudit(AuditTrail trail, Clock clock) {
-        this.trail = trail;
-        this.clock = clock;
-    }
+record ReloadAudit(AuditTrail trail, Clock clock) implements ReloadListener {
 
     @Override
     public void applied(Alarm.Subject subject, Map<String, String> hashes) {

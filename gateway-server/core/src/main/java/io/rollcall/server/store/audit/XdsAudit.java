@@ -3,16 +3,8 @@ package io.rollcall.server.store.audit;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 
 /** Records an audit event when an xDS client rejects an update (a NACK). Never blocks. */
-final class XdsAudit implements NackListener {
+record XdsAudit(AuditTrail trail, AuditRateLimiter limiter) implements NackListener {
     private static final AuditRateLimiter.Budget NACK_BUDGET = new AuditRateLimiter.Budget(10, 10);
-
-    private final AuditTrail trail;
-    private final AuditRateLimiter limiter;
-
-    XdsAudit(AuditTrail trail, AuditRateLimiter limiter) {
-        this.trail = trail;
-        this.limiter = limiter;
-    }
 
     @Override
     public void rejected(Nack nack) {

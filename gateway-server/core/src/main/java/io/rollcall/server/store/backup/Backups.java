@@ -86,13 +86,8 @@ public final class Backups implements Closeable {
         try {
             DurableFiles.write(file, archive);
         } catch (IOException e) {
-            throw new IOException(
-                    file + " "
-                            + FileFailure.describe(
-                                    "cannot be written",
-                                    e,
-                                    "check that its directory exists, is writable and has free space"),
-                    e);
+            String remedy = "check that its directory exists, is writable and has free space";
+            throw new IOException(file + " " + FileFailure.describe("cannot be written", e, remedy), e);
         }
         return describeBackup(file.toString(), content);
     }

@@ -16,17 +16,9 @@ import io.rollcall.etcd.ResponseHeader;
  * Checks the cluster id in each response from one address. A response from another etcd cluster is discarded, and its
  * call fails as if the member were down.
  */
-final class ClusterIdInterceptor implements ClientInterceptor {
+record ClusterIdInterceptor(EtcdEndpoints endpoints, MemberAddress address) implements ClientInterceptor {
     /** The number of the field that holds the {@link ResponseHeader} in each of etcd's responses. */
     private static final int HEADER_FIELD = 1;
-
-    private final EtcdEndpoints endpoints;
-    private final MemberAddress address;
-
-    ClusterIdInterceptor(EtcdEndpoints endpoints, MemberAddress address) {
-        this.endpoints = endpoints;
-        this.address = address;
-    }
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {

@@ -98,11 +98,7 @@ record Commit(
      * this commit, or if the revision's branch is no longer retained.
      */
     long branchOf(long pastRevision) {
-        long branch = 0;
-        for (Branches.Branch candidate : branches) {
-            branch = candidate.first() <= pastRevision && pastRevision <= revision ? candidate.number() : branch;
-        }
-        return branch;
+        return pastRevision > revision ? 0 : Branches.of(branches).of(pastRevision);
     }
 
     /**

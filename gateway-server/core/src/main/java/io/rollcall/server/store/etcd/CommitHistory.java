@@ -82,12 +82,10 @@ final class CommitHistory implements Etcd.Listener {
                     .filter(value -> value.getModRevision() == last)
                     .forEach(value -> pendingKeys.add(value.getKey()));
             Etcd.WatchHandle watch = etcd.watch(keys.commits(), from, history);
-            try {
+            try (watch) {
                 if (history.consumeUntil(pendingKeys, last)) {
                     return history.completeHistories();
                 }
-            } finally {
-                watch.close();
             }
             from = history.restartRevision;
         }

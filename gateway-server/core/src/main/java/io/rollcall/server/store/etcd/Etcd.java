@@ -2,8 +2,10 @@ package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
+import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
+import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import java.util.List;
@@ -16,12 +18,30 @@ public interface Etcd extends AutoCloseable {
     /** Reads keys with a linearizable read. */
     RangeResponse range(RangeRequest request) throws EtcdException;
 
+    /** Reads one key. If the key does not exist, the result has an empty value and the mod revision 0. */
+    default KeyValue get(ByteString key) throws EtcdException {
+        return range(Requests.get(key)).getKvsList().stream().findFirst().orElse(KeyValue.getDefaultInstance());
+    }
+
+    default boolean exists(ByteString key) throws EtcdException {
+        return range(Requests.get(key)).getKvsCount() > 0;
+    }
+
     /** Returns etcd's current revision, using a linearizable read of a key that this gateway may read. */
     default long revision(ByteString key) throws EtcdException {
         return range(Requests.get(key)).getHeader().getRevision();
     }
 
     TxnResponse txn(TxnRequest request) throws EtcdException;
+
+    /**
+     * Applies the operations in one {@linkplain #txn transaction} if the key has the given mod revision, and returns
+     * whether it did. Revision 0 means that the key does not exist.
+     */
+    default boolean writeIf(ByteString key, long modRevision, RequestOp... operations) throws EtcdException {
+        TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(Requests.hasModRevision(key, modRevision));
+        return txn(request.addAllSuccess(List.of(operations)).build()).getSucceeded();
+    }
 
     /** Compacts the key history, discarding values that were superseded before the given revision. */
     void compact(long revision) throws EtcdException;

@@ -1,6 +1,5 @@
 package io.rollcall.server.store.etcd;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -27,7 +26,10 @@ import io.rollcall.etcd.StatusResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.access.transport.EtcdTransport;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.Problems;
+import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.base.threads.SharedTimer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -65,10 +67,7 @@ public final class EtcdClient implements Etcd {
     private final EtcdChannels channels;
     private final ScheduledExecutorService watches = new SharedTimer("etcd-watches");
     private final ScheduledExecutorService endpointChecks = new SharedTimer("etcd-endpoints");
-    private final ExecutorService surveys = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-            .setNameFormat("etcd-survey")
-            .setDaemon(true)
-            .build());
+    private final ExecutorService surveys = Executors.newCachedThreadPool(SharedExecutors.daemon("etcd-survey"));
     private final Optional<EtcdLogin> login;
     private volatile Function<String, Runnable> requestTimer = method -> () -> {};
     /** The connection whose cluster id has been checked, or null if there is none. */
@@ -113,6 +112,11 @@ public final class EtcdClient implements Etcd {
         }
     }
 
+    /** Opens a client for the configured endpoints and prefix. */
+    public static EtcdClient open(GatewayConfig config) throws IOException {
+        return open(EtcdAddress.of(config), new EtcdKeys(config.get(Setting.ETCD_PREFIX)));
+    }
+
     private void selectCluster(EtcdKeys keys) throws IOException {
         checkCredentialFiles();
         endpoints.resolve();
@@ -121,7 +125,7 @@ public final class EtcdClient implements Etcd {
         boolean isConfirmed =
                 switch (survey.support()) {
                     case MAJORITY -> true;
-                    case HALF -> range(Requests.get(keys.meta())).getKvsCount() > 0;
+                    case HALF -> exists(keys.meta());
                     case MINORITY -> false;
                 };
         if (!isConfirmed) {
@@ -191,15 +195,8 @@ public final class EtcdClient implements Etcd {
 
     @Override
     public RangeResponse range(RangeRequest request) throws EtcdException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return call(KVGrpc.getRangeMethod(), request, READ_TIMEOUT);
-            } catch (EtcdException e) {
-                if (e.isDefinite() || attempt == READ_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+        return Requests.retry(
+                READ_ATTEMPTS, e -> !e.isDefinite(), () -> call(KVGrpc.getRangeMethod(), request, READ_TIMEOUT));
     }
 
     /**
@@ -226,50 +223,34 @@ public final class EtcdClient implements Etcd {
 
     @Override
     public void compact(long revision) throws EtcdException {
-        call(
-                KVGrpc.getCompactMethod(),
-                CompactionRequest.newBuilder().setRevision(revision).build(),
-                READ_TIMEOUT);
+        var request = CompactionRequest.newBuilder().setRevision(revision).build();
+        call(KVGrpc.getCompactMethod(), request, READ_TIMEOUT);
     }
 
     @Override
     public long grant(long seconds) throws EtcdException {
-        return call(
-                        LeaseGrpc.getLeaseGrantMethod(),
-                        LeaseGrantRequest.newBuilder().setTTL(seconds).build(),
-                        CALL_TIMEOUT)
-                .getID();
+        var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+        return call(LeaseGrpc.getLeaseGrantMethod(), request, CALL_TIMEOUT).getID();
     }
 
     /** Opens a new stream for each keepalive, which is cheap enough because keepalives are seconds apart. */
     @Override
     public long keepAlive(long lease) throws EtcdException {
-        ManagedChannel member = channels.current();
-        Runnable stopTimer = requestTimer.apply("LeaseKeepAlive");
-        try {
-            return ClientCalls.blockingServerStreamingCall(
-                            authenticated(member),
-                            LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
-                                    .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
-                                    .build(),
-                            within(CALL_TIMEOUT),
-                            LeaseKeepAliveRequest.newBuilder().setID(lease).build())
-                    .next()
-                    .getTTL();
-        } catch (StatusRuntimeException e) {
-            throw handleFailure(member, e);
-        } finally {
-            stopTimer.run();
-        }
+        var method = LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
+                .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+                .build();
+        var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+        return call(
+                method, member -> ClientCalls.blockingServerStreamingCall(member, method, within(CALL_TIMEOUT), request)
+                        .next()
+                        .getTTL());
     }
 
     @Override
     public void revoke(long lease) throws EtcdException {
         try {
-            call(
-                    LeaseGrpc.getLeaseRevokeMethod(),
-                    LeaseRevokeRequest.newBuilder().setID(lease).build(),
-                    CALL_TIMEOUT);
+            var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+            call(LeaseGrpc.getLeaseRevokeMethod(), request, CALL_TIMEOUT);
         } catch (EtcdException e) {
             if (!e.isDefinite() || !e.hasCode(Status.Code.NOT_FOUND)) {
                 throw e; // only NOT_FOUND is ignored: the lease has already expired
@@ -296,12 +277,21 @@ public final class EtcdClient implements Etcd {
     }
 
     private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration deadline) throws EtcdException {
+        return call(method, member -> ClientCalls.blockingUnaryCall(member, method, within(deadline), request));
+    }
+
+    private <A> A call(MethodDescriptor<?, ?> method, Function<Channel, A> send) throws EtcdException {
         ManagedChannel member = channels.current();
         Runnable stopTimer = requestTimer.apply(String.valueOf(method.getBareMethodName()));
         try {
-            return ClientCalls.blockingUnaryCall(authenticated(member), method, within(deadline), request);
+            return send.apply(authenticated(member));
         } catch (StatusRuntimeException e) {
-            throw handleFailure(member, e);
+            EtcdException failure = EtcdException.of(e);
+            login.ifPresent(used -> used.callFailed(e.getStatus()));
+            if (failure.needsFailover()) {
+                channels.failOver(member);
+            }
+            throw failure;
         } finally {
             stopTimer.run();
         }
@@ -340,15 +330,6 @@ public final class EtcdClient implements Etcd {
         EtcdTransport.checkFiles(address.ca(), address.certificate(), address.key(), problems);
         problems.check(this::checkCredentialFiles);
         login.ifPresent(file -> problems.check(file::readCredentials));
-    }
-
-    private EtcdException handleFailure(ManagedChannel member, StatusRuntimeException e) {
-        EtcdException failure = EtcdException.of(e);
-        login.ifPresent(used -> used.callFailed(e.getStatus()));
-        if (failure.needsFailover()) {
-            channels.failOver(member);
-        }
-        return failure;
     }
 
     @Override

@@ -90,10 +90,7 @@ public final class EtcdCompactor {
                 log.debug("compacted etcd up to revision {}", revisionToCompact);
             }
         } else { // another gateway won this round
-            modRevision = response.getResponses(0).getResponseRange().getKvsList().stream()
-                    .mapToLong(KeyValue::getModRevision)
-                    .findFirst()
-                    .orElse(0);
+            modRevision = Requests.result(response, 0).getModRevision();
         }
         revisionToCompact = previousRevision;
         previousRevision = now;

@@ -3,11 +3,9 @@ package io.rollcall.server.store.etcd;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.rollcall.etcd.AuthGrpc;
 import io.rollcall.etcd.AuthenticateRequest;
 import java.io.IOException;
@@ -24,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * {@link StatusRuntimeException} if the call fails. Thread-safe.
  */
 final class EtcdLogin {
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
      * The status codes after which the auth token is discarded. etcd returns them when the token has expired, or when
@@ -87,8 +84,6 @@ final class EtcdLogin {
     }
 
     private static Channel attach(Channel member, String token) {
-        Metadata headers = new Metadata();
-        headers.put(TOKEN, token);
-        return ClientInterceptors.intercept(member, MetadataUtils.newAttachHeadersInterceptor(headers));
+        return ClientInterceptors.intercept(member, Requests.header("token", token));
     }
 }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     private final EtcdKeys keys;
     private final ReplicaFreshness freshness;
     private final RollbackDetector rollbacks;
-    private final List<WatchedRecords> watched = new ArrayList<>();
+    private final List<WatchedRecords> watched = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
 
     /** @param freshness is notified of the progress of this store's watches */
@@ -50,9 +51,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     public Map<String, String> all(Kind kind, Listener listener) throws IOException {
         WatchedRecords records = new WatchedRecords(kind, listener);
         Map<String, String> initial = records.read();
-        synchronized (watched) {
-            watched.add(records);
-        }
+        watched.add(records);
         records.watch();
         return initial;
     }
@@ -60,16 +59,16 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     /** This gateway's copy of the records of one kind, kept up to date by a watch. Watch callbacks are serialized. */
     private final class WatchedRecords implements Etcd.Listener {
         private final ByteString prefix;
-        private final String kind;
+        private final Kind kind;
         private final Listener listener;
         private final ReplicaFreshness.Cursor cursor;
         private Map<String, String> cache = Map.of();
         private long nextRevision;
-        private volatile Etcd.@Nullable WatchHandle watchHandle;
+        private volatile Etcd.WatchHandle watchHandle = () -> {};
 
         WatchedRecords(Kind kind, Listener listener) {
             this.prefix = keys.records(kind.name());
-            this.kind = kind.name();
+            this.kind = kind;
             this.listener = listener;
             this.cursor = freshness.cursor(prefix);
         }
@@ -91,7 +90,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         }
 
         private String json(KeyValue value) throws IOException {
-            return decode(Kind.valueOf(kind), name(value), value);
+            return decode(kind, name(value), value);
         }
 
         @Override
@@ -173,10 +172,8 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
 
     private Stored read(Kind kind, String key) throws IOException {
         rollbacks.requireNoneDetected();
-        List<KeyValue> found = etcd.range(Requests.get(key(kind, key))).getKvsList();
-        return found.isEmpty()
-                ? new Stored(null, 0)
-                : new Stored(decode(kind, key, found.get(0)), found.get(0).getModRevision());
+        KeyValue found = etcd.get(key(kind, key));
+        return new Stored(found.getModRevision() == 0 ? null : decode(kind, key, found), found.getModRevision());
     }
 
     /** Returns a text that is not JSON for a namespace's damaged record, so that it can be quarantined and deleted. */
@@ -196,7 +193,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     public boolean commit(List<Change> changes) throws IOException {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         for (Change change : changes) {
-            Stored stored = withRetries(() -> read(change.kind(), change.key()));
+            Stored stored = Requests.retry(ATTEMPTS, e -> true, () -> read(change.kind(), change.key()));
             if (!Objects.equals(stored.json(), change.expected())) {
                 return false;
             }
@@ -236,7 +233,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     /** Returns true if etcd confirms that this attempt took effect. */
     private boolean resend(TxnRequest request) throws IOException {
         try {
-            return withRetries(() -> etcd.txn(request)).getSucceeded();
+            return Requests.retry(ATTEMPTS, e -> true, () -> etcd.txn(request)).getSucceeded();
         } catch (EtcdException e) {
             if (e.isNoSpace()) {
                 return false;
@@ -284,32 +281,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         return keys.records(kind.name()).concat(ByteString.copyFromUtf8(key));
     }
 
-    private interface Call<T> {
-        T run() throws IOException;
-    }
-
-    private static <T> T withRetries(Call<T> call) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return call.run();
-            } catch (EtcdException e) {
-                if (attempt == ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
-    }
-
     @Override
     public void close() {
         isClosed = true;
-        synchronized (watched) {
-            for (WatchedRecords records : watched) {
-                Etcd.WatchHandle watchHandle = records.watchHandle;
-                if (watchHandle != null) {
-                    watchHandle.close();
-                }
-            }
-        }
+        watched.forEach(records -> records.watchHandle.close());
     }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
@@ -26,15 +25,7 @@ public final class EtcdRegistry {
 
     /** Tries a few times if etcd does not respond, but does not wait for etcd as a gateway does. */
     public static EtcdClient connect(GatewayConfig config) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return EtcdClient.open(EtcdAddress.of(config), new EtcdKeys(config.get(Setting.ETCD_PREFIX)));
-            } catch (EtcdException e) {
-                if (!e.isTemporary() || attempt == CONNECT_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+        return Requests.retry(CONNECT_ATTEMPTS, EtcdException::isTemporary, () -> EtcdClient.open(config));
     }
 
     /** Reads all namespaces and records at one etcd revision. */

@@ -25,19 +25,11 @@ import java.util.Set;
  * <p>A restore that finds a marker rewrites it and deletes the earlier attempt's keys. Every later write requires the
  * marker to be unchanged, so an earlier attempt that is still running can write nothing more.
  */
-public final class EtcdRestore {
+public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
     /** By default, etcd allows 128 operations and 1.5 MiB in one transaction. */
     private static final int MAX_BATCH_OPERATIONS = 100;
 
     private static final int MAX_BATCH_BYTES = 512 << 10;
-
-    private final Etcd etcd;
-    private final EtcdKeys keys;
-
-    public EtcdRestore(Etcd etcd, EtcdKeys keys) {
-        this.etcd = etcd;
-        this.keys = keys;
-    }
 
     /**
      * Writes the content under a new registry id.
@@ -49,7 +41,7 @@ public final class EtcdRestore {
         ByteString id = ByteString.copyFromUtf8(registryId);
         List<TxnRequest> batches = batches(content, id);
         StoredFormat.requireReleased(etcd, keys);
-        long earlierMarker = RegistryPresence.read(etcd, keys.restoreMarker()).getModRevision();
+        long earlierMarker = etcd.get(keys.restoreMarker()).getModRevision();
         if (earlierMarker == 0 && RegistryPresence.hasData(etcd, keys)) {
             throw new IOException("etcd under " + keys.prefix() + " already has data; restore into a new etcd-prefix");
         }

@@ -9,14 +9,13 @@ import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.CommitInDoubtException;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.store.ChangedNodes;
 import io.rollcall.server.store.RegistryIds;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -118,8 +117,7 @@ public final class EtcdStore implements RegistryStore {
             SecureRandom random,
             TimeSource timeSource)
             throws IOException {
-        StoredFormat.requireSupported(
-                keys, etcd.range(Requests.get(keys.format())).getKvsList());
+        StoredFormat.requireSupported(keys, List.of(etcd.get(keys.format())));
         this.etcd = etcd;
         this.keys = keys;
         this.registryId = RegistryPresence.findOrCreate(etcd, keys, seen, random);
@@ -305,12 +303,11 @@ public final class EtcdStore implements RegistryStore {
 
     private PendingCommit.Outcome settled(PendingCommit commit, PendingCommit.Outcome outcome) {
         if (outcome.etcdRevision() > 0) {
-            for (PendingCommit.Change change : commit.changes()) {
-                replica.committed(change.namespace(), outcome.etcdRevision(), change.revision());
-                rollbacks.committed(
-                        change.namespace(),
-                        new SeenKeys.Version(outcome.etcdRevision(), change.revision(), change.branch()),
-                        change.entries());
+            for (NamespaceChanges changes : commit.changes()) {
+                NamespaceState after = changes.after();
+                var version = new SeenKeys.Version(outcome.etcdRevision(), after.revision(), after.branch());
+                replica.committed(changes.namespace(), outcome.etcdRevision(), after.revision());
+                rollbacks.committed(changes.namespace(), version, changes.entries());
             }
         }
         outcome.lost().forEach(slots::lose);
@@ -329,28 +326,22 @@ public final class EtcdStore implements RegistryStore {
             ByteString key = keys.slot(claim.slot());
             request.addCompare(Requests.hasModRevision(key, claim.token())).addFailure(Requests.read(key));
         }
-        List<PendingCommit.Change> expected = new ArrayList<>();
+
         for (NamespaceChanges changes : batch) {
             ByteString key = keys.commit(changes.namespace());
-            expected.add(new PendingCommit.Change(
-                    changes.namespace(),
-                    changes.after().revision(),
-                    changes.after().branch(),
-                    changes.entries()));
+
+            ByteString commit = Commit.write(changes.namespace(), changes.after(), changes.entries(), format.written());
             request.addCompare(Requests.hasModRevision(key, replica.lastCommit(changes.namespace())))
-                    .addSuccess(Requests.put(
-                            key,
-                            Commit.write(changes.namespace(), changes.after(), changes.entries(), format.written()),
-                            0))
+                    .addSuccess(Requests.put(key, commit, 0))
                     .addFailure(Requests.read(key));
             if (changes.isErasure()) {
                 request.addSuccess(Requests.deleteAll(keys.rows(changes.namespace())));
             }
-            for (NodeId id : ChangedNodes.of(changes.entries()).keySet()) {
+            for (NodeId id : changes.changedNodes().keySet()) {
                 request.addSuccess(node(changes, id));
             }
         }
-        return new PendingCommit(request.build(), held, expected);
+        return new PendingCommit(request.build(), held, batch);
     }
 
     private RequestOp node(NamespaceChanges changes, NodeId id) throws IOException {

@@ -5,10 +5,8 @@ import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.WatchCreateRequest;
@@ -45,7 +43,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
      * Adds a header that makes an etcd member cancel the watch when that member has no leader. Without the header, a
      * partitioned member would look healthy but deliver no events.
      */
-    static final ClientInterceptor REQUIRE_LEADER = MetadataUtils.newAttachHeadersInterceptor(requireLeader());
+    static final ClientInterceptor REQUIRE_LEADER = Requests.header("hasleader", "true");
 
     private final EtcdClient client;
     private final EtcdChannels channels;
@@ -71,12 +69,6 @@ final class EtcdWatch implements Etcd.WatchHandle {
         this.listener = listener;
         this.timer = timer;
         this.ticks = timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static Metadata requireLeader() {
-        Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        return headers;
     }
 
     void start() {

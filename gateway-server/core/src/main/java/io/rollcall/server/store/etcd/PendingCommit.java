@@ -3,8 +3,8 @@ package io.rollcall.server.store.etcd;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
-import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingCommit {
     private final TxnRequest request;
     private final List<Claim> claims;
-    private final List<Change> changes;
+    private final List<NamespaceChanges> changes;
     private boolean mayBeInFlight;
     /** The NOSPACE error, if it was the response to the only attempt. A read then settles the outcome. */
     private @Nullable EtcdException noSpace;
@@ -43,7 +43,7 @@ final class PendingCommit {
      * @param changes the commit's effect on each namespace. If the txn fails, etcd's response contains one read result
      *     for each element of {@code claims}, followed by one for each element of {@code changes}, in list order.
      */
-    PendingCommit(TxnRequest request, List<Claim> claims, List<Change> changes) {
+    PendingCommit(TxnRequest request, List<Claim> claims, List<NamespaceChanges> changes) {
         this.request = request;
         this.claims = claims;
         this.changes = changes;
@@ -51,15 +51,6 @@ final class PendingCommit {
 
     /** @param token the fencing token, which is the etcd revision at which this gateway claimed the slot */
     record Claim(int slot, long token) {}
-
-    /**
-     * The commit's effect on one namespace.
-     *
-     * @param revision the namespace's revision after the commit
-     * @param branch the history branch (comparable to a PostgreSQL timeline) of that revision. Only this gateway writes
-     *     to that branch, so the branch identifies the writer.
-     */
-    record Change(NamespaceName namespace, long revision, long branch, List<LogEntry> entries) {}
 
     /**
      * The outcome of the commit.
@@ -75,7 +66,7 @@ final class PendingCommit {
         }
     }
 
-    List<Change> changes() {
+    List<NamespaceChanges> changes() {
         return changes;
     }
 
@@ -139,15 +130,17 @@ final class PendingCommit {
     /** A comparison that has failed can never hold again, so no attempt can take effect after this response. */
     private Outcome afterFailedComparison(TxnResponse response) throws IOException {
         for (int i = 0; i < changes.size(); i++) {
-            Change change = changes.get(i);
-            for (KeyValue value : read(response, claims.size() + i)) {
+            NamespaceChanges change = changes.get(i);
+            NamespaceState after = change.after();
+            KeyValue value = Requests.result(response, claims.size() + i);
+            if (value.getModRevision() != 0) {
                 // The erasure of a damaged namespace finds the corrupt value if it has had no effect.
-                Commit last = change.entries().isEmpty()
+                Commit last = change.isErasure()
                         ? Commit.readIfIntact(change.namespace(), value.getValue())
                                 .orElse(null)
                         : Commit.read(change.namespace(), value.getValue());
-                if (last != null && last.branchOf(change.revision()) == change.branch()) {
-                    boolean isLast = last.revision() == change.revision();
+                if (last != null && last.branchOf(after.revision()) == after.branch()) {
+                    boolean isLast = last.revision() == after.revision();
                     return new Outcome(isLast ? value.getModRevision() : 0, isLast ? List.of() : lost(response), "");
                 }
             }
@@ -163,15 +156,10 @@ final class PendingCommit {
     private List<Integer> lost(TxnResponse response) {
         List<Integer> lost = new ArrayList<>();
         for (int i = 0; i < claims.size(); i++) {
-            long token = claims.get(i).token();
-            if (read(response, i).stream().noneMatch(value -> value.getModRevision() == token)) {
+            if (Requests.result(response, i).getModRevision() != claims.get(i).token()) {
                 lost.add(claims.get(i).slot());
             }
         }
         return lost.isEmpty() ? claims.stream().map(Claim::slot).toList() : lost;
-    }
-
-    private static List<KeyValue> read(TxnResponse response, int index) {
-        return response.getResponses(index).getResponseRange().getKvsList();
     }
 }

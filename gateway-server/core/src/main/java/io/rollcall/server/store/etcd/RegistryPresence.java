@@ -1,7 +1,6 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.store.RegistryIds;
@@ -35,10 +34,7 @@ final class RegistryPresence {
 
     /** Returns the registry id that a failed transaction has read, or an empty string if there is none. */
     static String idIn(TxnResponse response) {
-        return response.getResponses(0).getResponseRange().getKvsList().stream()
-                .map(value -> value.getValue().toStringUtf8())
-                .findFirst()
-                .orElse("");
+        return Requests.result(response, 0).getValue().toStringUtf8();
     }
 
     /**
@@ -47,12 +43,12 @@ final class RegistryPresence {
      * @throws IOException if etcd has a registry's keys, but not its id; the message explains what to do
      */
     static boolean check(Etcd etcd, EtcdKeys keys) throws IOException {
-        if (exists(etcd, keys.meta())) {
+        if (etcd.exists(keys.meta())) {
             return true;
         }
         boolean hasData = hasData(etcd, keys);
-        boolean isRestoring = exists(etcd, keys.restoreMarker());
-        if (exists(etcd, keys.meta())) {
+        boolean isRestoring = etcd.exists(keys.restoreMarker());
+        if (etcd.exists(keys.meta())) {
             return true; // another gateway or a restore has completed the registry during the reads above
         }
         if (isRestoring) {
@@ -81,14 +77,5 @@ final class RegistryPresence {
 
     private static boolean hasKeys(Etcd etcd, ByteString prefix) throws EtcdException {
         return etcd.range(Requests.all(prefix).setCountOnly(true).build()).getCount() > 0;
-    }
-
-    static boolean exists(Etcd etcd, ByteString key) throws EtcdException {
-        return etcd.range(Requests.get(key)).getKvsCount() > 0;
-    }
-
-    /** Returns an instance with an empty value and the mod revision 0 if the key does not exist. */
-    static KeyValue read(Etcd etcd, ByteString key) throws EtcdException {
-        return etcd.range(Requests.get(key)).getKvsList().stream().findFirst().orElse(KeyValue.getDefaultInstance());
     }
 }

@@ -46,10 +46,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private volatile @Nullable Follower follower;
     private volatile long appliedRevision;
     private volatile long cursorRevision;
-    private volatile Etcd.@Nullable WatchHandle watchHandle;
+    private volatile Etcd.WatchHandle watchHandle = () -> {};
     private volatile boolean isClosed;
-    private volatile boolean isRolledBack;
-    private volatile boolean isOutdated;
+    private volatile @Nullable IOException stopCause;
 
     /**
      * The latest commit of a namespace.
@@ -163,10 +162,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     private void stopOrReload(IOException failure) {
-        if (failure instanceof RolledBackException rollback) {
-            stopAfterRollback(rollback);
-        } else if (failure instanceof StoredFormat.TooNewException tooNew) {
-            stopAsOutdated(tooNew);
+        if (failure instanceof RolledBackException || failure instanceof StoredFormat.TooNewException) {
+            stop(failure);
         } else {
             log.error("cannot read a commit from etcd; reloading the registry", failure);
             reload();
@@ -241,10 +238,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     /** Reloads everything from a new snapshot and restarts the watch. Retries until etcd is readable. */
     private void reload() {
-        Etcd.WatchHandle before = watchHandle;
-        if (before != null) {
-            before.close();
-        }
+        watchHandle.close();
         String lastFailure = "";
         while (!isClosed) {
             try {
@@ -255,10 +249,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 snapshot.damaged().forEach(follower::damaged);
                 watchAfter(snapshot);
                 return;
-            } catch (RolledBackException e) {
-                stopAfterRollback(e);
-            } catch (StoredFormat.TooNewException e) {
-                stopAsOutdated(e);
+            } catch (RolledBackException | StoredFormat.TooNewException e) {
+                stop(e);
             } catch (IOException e) {
                 if (!lastFailure.equals(e.toString())) {
                     log.warn("cannot read from etcd; retrying: {}", e.getMessage());
@@ -271,26 +263,17 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     @Override
     public void rolledBack(long revision) {
-        stopAfterRollback(rollbacks.detected(
+        stop(rollbacks.detected(
                 "etcd is at revision " + revision + ", but this gateway has already seen a higher revision"));
     }
 
-    private void stopAfterRollback(RolledBackException cause) {
-        isRolledBack = true;
-        stop(cause);
-    }
-
     /**
-     * Stops replicating, because the other gateways have switched to a storage format that this version cannot read.
-     * Gateways normally wait until every gateway supports a new format. However, the others overlook this gateway while
-     * its membership record is missing from etcd.
+     * Stops replicating after a rollback, or after a switch to a storage format that this version cannot read. Gateways
+     * normally wait until every gateway supports a new format. However, the others overlook this gateway while its
+     * membership record is missing from etcd.
      */
-    private void stopAsOutdated(StoredFormat.TooNewException cause) {
-        isOutdated = true;
-        stop(cause);
-    }
-
     private void stop(IOException cause) {
+        stopCause = cause;
         cursor.stop();
         onStop.run();
         close();
@@ -299,19 +282,17 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     /** Returns whether the registry has switched to a storage format that this gateway version cannot read. */
     boolean isOutdated() {
-        return isOutdated;
+        return stopCause instanceof StoredFormat.TooNewException;
     }
 
     /** Returns whether etcd was rolled back since this gateway started. */
     boolean isRolledBack() {
-        return isRolledBack;
+        return stopCause instanceof RolledBackException;
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        if (watchHandle != null) {
-            watchHandle.close();
-        }
+        watchHandle.close();
     }
 }

@@ -1,13 +1,20 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.rollcall.etcd.Compare;
 import io.rollcall.etcd.DeleteRangeRequest;
+import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.PutRequest;
 import io.rollcall.etcd.RangeRequest;
+import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.RequestOp;
+import io.rollcall.etcd.TxnResponse;
+import java.util.function.Predicate;
 
-/** Factory methods for the parts of etcd requests. */
+/** Builds the parts of etcd requests, and retries requests. */
 public final class Requests {
     private Requests() {}
 
@@ -69,5 +76,36 @@ public final class Requests {
                 .setKey(key)
                 .setModRevision(revision)
                 .build();
+    }
+
+    /** Returns an interceptor that adds a header to every request. */
+    static ClientInterceptor header(String name, String value) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
+    }
+
+    interface Call<T, E extends Exception> {
+        T run() throws EtcdException, E;
+    }
+
+    /** Repeats a call without a delay while it fails with a retryable error, and rethrows the last error. */
+    static <T, E extends Exception> T retry(int maxAttempts, Predicate<EtcdException> isRetryable, Call<T, E> call)
+            throws EtcdException, E {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call.run();
+            } catch (EtcdException e) {
+                if (attempt == maxAttempts || !isRetryable.test(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns what a {@link #read} in a transaction has found, in the same form as {@link Etcd#get}. */
+    static KeyValue result(TxnResponse response, int index) {
+        RangeResponse found = response.getResponses(index).getResponseRange();
+        return found.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : found.getKvs(0);
     }
 }

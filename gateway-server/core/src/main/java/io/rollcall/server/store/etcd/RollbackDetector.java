@@ -3,6 +3,7 @@ package io.rollcall.server.store.etcd;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.RequestOp;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The slots, because a running gateway that has an incorrect view of a slot could never claim it.
  * </ul>
  *
- * <p>A detection is permanent for this process, and a {@link RollbackMarker} extends it to the other gateways.
+ * <p>A detection is permanent for this process, and a marker in etcd extends it to the other gateways.
  * Thread-safe.
  */
 public final class RollbackDetector {
@@ -84,7 +85,7 @@ public final class RollbackDetector {
     }
 
     private boolean isAdopted() throws EtcdException {
-        return etcd.range(Requests.get(keys.meta())).getKvsList().stream().anyMatch(meta -> meta.getVersion() > 1);
+        return etcd.get(keys.meta()).getVersion() > 1;
     }
 
     /**
@@ -221,17 +222,32 @@ public final class RollbackDetector {
     }
 
     /**
-     * Writes the {@link RollbackMarker} if a rollback was detected and a new comparison confirms it. The marker stops
+     * Writes the marker in etcd if a rollback was detected and a new comparison confirms it. The marker stops
      * all gateways, and the evidence may have come from a stale read, or from an etcd whose data has since been
      * repaired. Call this method periodically to retry.
      */
     public void markRegistry() {
         try {
             if (evidence != null && findLoss(new HashMap<>()).isPresent()) {
-                RollbackMarker.write(etcd, keys, registry);
+                writeMarker();
             }
         } catch (IOException e) {
             log.warn("cannot mark the registry as rolled back, so other gateways may use it: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * Writes the marker that stops all other gateways, including those with a new data directory. Its value is the id
+     * of the affected registry, so the marker has no effect after an adoption.
+     */
+    private void writeMarker() throws EtcdException {
+        ByteString id = ByteString.copyFromUtf8(registry);
+        KeyValue meta = etcd.get(keys.meta());
+        boolean isMarked = etcd.get(keys.rollbackMarker()).getValue().equals(id);
+        if (!isMarked && meta.getValue().equals(id)) {
+            RequestOp mark = Requests.put(keys.rollbackMarker(), id, 0);
+            // Also rewrite the id, because any write to that key stops the running gateways of all versions.
+            etcd.writeIf(keys.meta(), meta.getModRevision(), mark, Requests.put(keys.meta(), id, 0));
         }
     }
 

@@ -5,7 +5,6 @@ import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
-import io.rollcall.etcd.TxnRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -94,9 +93,8 @@ public final class StoredFormat {
     static void requireReleased(Etcd etcd, EtcdKeys keys) throws IOException {
         // The format is read last, because another process may write it together with the registry id.
         // Only unreleased builds wrote the key "import".
-        boolean isUsed =
-                RegistryPresence.exists(etcd, keys.key("import")) || RegistryPresence.exists(etcd, keys.meta());
-        String text = RegistryPresence.read(etcd, keys.format()).getValue().toStringUtf8();
+        boolean isUsed = etcd.exists(keys.key("import")) || etcd.exists(keys.meta());
+        String text = etcd.get(keys.format()).getValue().toStringUtf8();
         Integer format = Ints.tryParse(text);
         if ((isUsed && text.isEmpty()) || (format != null && format < FIRST)) {
             throw new IOException(
@@ -147,10 +145,8 @@ public final class StoredFormat {
         if (agreed > known.format() && now - agreedSince >= stableFor.toNanos()) {
             // Ignore the result. Whether this gateway or another one updates the key first, the etcd watch delivers the
             // new format.
-            etcd.txn(TxnRequest.newBuilder()
-                    .addCompare(Requests.hasModRevision(key, known.modRevision()))
-                    .addSuccess(Requests.put(key, ByteString.copyFromUtf8(Integer.toString(agreed)), 0))
-                    .build());
+            ByteString value = ByteString.copyFromUtf8(Integer.toString(agreed));
+            etcd.writeIf(key, known.modRevision(), Requests.put(key, value, 0));
         }
     }
 }

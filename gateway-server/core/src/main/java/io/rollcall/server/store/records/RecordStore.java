@@ -47,45 +47,38 @@ public interface RecordStore {
 
     /** The kinds of records. The constant names are stored and must not change. */
     enum Kind {
-        ACCOUNT,
-        API_TOKEN,
-        API_TOKEN_NAME,
-        IMPORTED_TOKEN,
-        SESSION,
-        CERTIFICATE_BLOCK,
-        TRUST_CHUNK,
-        COOKIE_KEY,
-        NAMESPACE,
-        JOIN_TOKEN,
-        ENROLLED_IDENTITY,
-        ENROLLED_KEY,
-        NAMESPACE_DELETION,
-        METRICS_TOKEN,
-        UPTIME,
-        GATEWAY_CA,
-        RESTORE;
+        ACCOUNT(Scope.GATEWAY),
+        API_TOKEN(Scope.GATEWAY),
+        API_TOKEN_NAME(Scope.GATEWAY),
+        IMPORTED_TOKEN(Scope.GATEWAY),
+        SESSION(Scope.GATEWAY),
+        CERTIFICATE_BLOCK(Scope.NAMESPACE),
+        TRUST_CHUNK(Scope.NAMESPACE),
+        COOKIE_KEY(Scope.GATEWAY),
+        NAMESPACE(Scope.NAMESPACE),
+        JOIN_TOKEN(Scope.NAMESPACE),
+        ENROLLED_IDENTITY(Scope.NAMESPACE),
+        ENROLLED_KEY(Scope.NAMESPACE),
+        NAMESPACE_DELETION(Scope.NAMESPACE),
+        METRICS_TOKEN(Scope.GATEWAY),
+        UPTIME(Scope.GATEWAY),
+        GATEWAY_CA(Scope.GATEWAY),
+        RESTORE(Scope.GATEWAY);
+
+        private enum Scope {
+            GATEWAY,
+            NAMESPACE
+        }
+
+        private final Scope scope;
+
+        Kind(Scope scope) {
+            this.scope = scope;
+        }
 
         /** Returns whether each record belongs to one namespace, whose name is the first segment of the key. */
         public boolean belongsToNamespace() {
-            return switch (this) {
-                case CERTIFICATE_BLOCK,
-                        TRUST_CHUNK,
-                        NAMESPACE,
-                        JOIN_TOKEN,
-                        ENROLLED_IDENTITY,
-                        ENROLLED_KEY,
-                        NAMESPACE_DELETION -> true;
-                case ACCOUNT,
-                        API_TOKEN,
-                        API_TOKEN_NAME,
-                        IMPORTED_TOKEN,
-                        SESSION,
-                        COOKIE_KEY,
-                        METRICS_TOKEN,
-                        UPTIME,
-                        GATEWAY_CA,
-                        RESTORE -> false;
-            };
+            return scope == Scope.NAMESPACE;
         }
     }
 

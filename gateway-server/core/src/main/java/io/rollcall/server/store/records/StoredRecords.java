@@ -246,13 +246,14 @@ public final class StoredRecords<T> {
     }
 
     /** Reads a record from the store, without waiting for the notification of another gateway's change. */
-    public void refresh(String key) throws IOException {
+    public Optional<T> refresh(String key) throws IOException {
         synchronized (lockOf(key)) {
             String latest = store.get(kind, key);
             if (!Objects.equals(latest, cachedJson(key))) {
                 aheadOfNotifications.add(key);
                 load(key, latest);
             }
+            return get(key);
         }
     }
 

@@ -129,28 +129,15 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    private void closeWal() {
-        RandomAccessFile open = wal;
-        wal = null;
-        if (open != null) {
-            try {
-                open.close();
-            } catch (IOException e) {
-                log.warn("could not close {}", file.walPath(), e);
-            }
-        }
-    }
-
     private void disconnect() {
-        closeWal();
-        Connection open = connection;
-        connection = null;
-        if (open != null) {
-            try {
-                open.close();
-            } catch (SQLException e) {
-                log.warn("could not close the connection to {}", file.path(), e);
-            }
+        Connection openConnection = connection;
+        RandomAccessFile openWal = wal;
+        try (openConnection;
+                openWal) {
+            wal = null;
+            connection = null;
+        } catch (SQLException | IOException e) {
+            log.warn("could not close the connection to {}", file.path(), e);
         }
     }
 

@@ -156,13 +156,8 @@ final class DatabaseFile {
                 OwnerOnly.restrict(path.resolveSibling(path.getFileName() + suffix));
             }
         } catch (FileSystemException e) {
-            throw new IOException(
-                    path + " "
-                            + FileFailure.describe(
-                                    "cannot be created",
-                                    e,
-                                    "check that the disk has free space and that the gateway's user can write to the directory"),
-                    e);
+            String remedy = "check that the disk has free space and that the gateway's user can write to the directory";
+            throw new IOException(path + " " + FileFailure.describe("cannot be created", e, remedy), e);
         }
     }
 

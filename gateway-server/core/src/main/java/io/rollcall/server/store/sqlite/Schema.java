@@ -25,8 +25,11 @@ import java.util.stream.Stream;
  * </pre>
  *
  * A {@code body} column contains JSON (see {@link Row}). A {@code checksum} column covers the row's key and body.
+ *
+ * @param steps the SQL statements of each version. The first step creates {@link #FIRST_VERSION} in an empty
+ *     database, and each further step upgrades it by one version.
  */
-final class Schema {
+record Schema(List<List<String>> steps) {
     /** The first version of every database. Unreleased builds used the lower numbers. */
     static final int FIRST_VERSION = 14;
 
@@ -36,26 +39,10 @@ final class Schema {
             CREATE TABLE namespace (
               number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, body TEXT NOT NULL, checksum INTEGER NOT NULL
             ) STRICT""",
-            """
-            CREATE TABLE node (
-              namespace INTEGER NOT NULL, id INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
-              PRIMARY KEY (namespace, id)
-            ) STRICT, WITHOUT ROWID""",
-            """
-            CREATE TABLE ended (
-              namespace INTEGER NOT NULL, id INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
-              PRIMARY KEY (namespace, id)
-            ) STRICT, WITHOUT ROWID""",
-            """
-            CREATE TABLE log_entry (
-              namespace INTEGER NOT NULL, revision INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
-              PRIMARY KEY (namespace, revision)
-            ) STRICT, WITHOUT ROWID""",
-            """
-            CREATE TABLE branch (
-              namespace INTEGER NOT NULL, first INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
-              PRIMARY KEY (namespace, first)
-            ) STRICT, WITHOUT ROWID""",
+            namespaceTable("node", "id"),
+            namespaceTable("ended", "id"),
+            namespaceTable("log_entry", "revision"),
+            namespaceTable("branch", "first"),
             """
             CREATE TABLE record (
               kind TEXT NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL, PRIMARY KEY (kind, key)
@@ -79,19 +66,18 @@ final class Schema {
     static final List<List<String>> STEPS =
             List.of(Stream.concat(STORE_TABLES.stream(), AUDIT_TABLES.stream()).toList());
 
-    private final List<List<String>> steps;
-
-    /**
-     * @param steps the SQL statements of each version. The first step creates {@link #FIRST_VERSION} in an empty
-     *     database, and each further step upgrades it by one version.
-     */
-    Schema(List<List<String>> steps) {
-        this.steps = steps;
-    }
-
     /** Returns the schema this program reads and writes. */
     static Schema current() {
         return new Schema(STEPS);
+    }
+
+    /** Defines a table of the first version whose rows belong to a namespace. */
+    private static String namespaceTable(String table, String keyColumn) {
+        return """
+                CREATE TABLE %1$s (
+                  namespace INTEGER NOT NULL, %2$s INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
+                  PRIMARY KEY (namespace, %2$s)
+                ) STRICT, WITHOUT ROWID""".formatted(table, keyColumn);
     }
 
     /**

@@ -19,12 +19,6 @@ final class Sqlite {
     private static final int MAX_FULLY_CHECKED_BYTES = 64 << 20;
 
     private static final int PRIMARY_CODE = 0xff;
-    private static final int SQLITE_READONLY = 8;
-    private static final int SQLITE_IOERR = 10;
-    private static final int SQLITE_CORRUPT = 11;
-    private static final int SQLITE_FULL = 13;
-    private static final int SQLITE_CANTOPEN = 14;
-    private static final int SQLITE_NOTADB = 26;
 
     private Sqlite() {}
 
@@ -64,8 +58,9 @@ final class Sqlite {
                 schema.upgrade(connection);
                 return connection;
             } catch (SQLException | IOException | RuntimeException | Error e) {
-                close(connection, e);
-                throw e;
+                try (connection) {
+                    throw e;
+                }
             }
         } catch (SQLException e) {
             throw failure(file, e);
@@ -109,18 +104,6 @@ final class Sqlite {
      */
     static void switchToWal(Connection connection) throws SQLException {
         Queries.execute(connection, "PRAGMA journal_mode = WAL");
-    }
-
-    /**
-     * Closes a connection after a failure. An error during the close is added to that failure as a suppressed
-     * exception.
-     */
-    static void close(Connection connection, Throwable failure) {
-        try {
-            connection.close();
-        } catch (SQLException e) {
-            failure.addSuppressed(e);
-        }
     }
 
     /**
@@ -188,15 +171,15 @@ final class Sqlite {
         if (OpenFiles.areExhausted()) {
             return failure(file, "cannot be opened: " + OpenFiles.EXHAUSTED_MESSAGE + "; " + OpenFiles.REMEDY, e);
         }
-        SQLiteErrorCode result = e instanceof SQLiteException sqlite ? sqlite.getResultCode() : null;
+        SQLiteErrorCode result =
+                e instanceof SQLiteException sqlite ? sqlite.getResultCode() : SQLiteErrorCode.UNKNOWN_ERROR;
         if (result == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ) {
             return file.damaged("it is truncated in the middle of a page", e);
         }
         if (String.valueOf(e.getMessage()).contains("no such table")) { // SQLite has no result code for this error
             return file.damaged(String.valueOf(e.getMessage()), e);
         }
-        int code = result == null ? 0 : result.code & PRIMARY_CODE;
-        return switch (code) {
+        return switch (SQLiteErrorCode.getErrorCode(result.code & PRIMARY_CODE)) {
             case SQLITE_CORRUPT, SQLITE_NOTADB -> file.damaged(String.valueOf(e.getMessage()), e);
             case SQLITE_FULL -> failure(file, "is on a full disk; make more disk space available", e);
             case SQLITE_READONLY, SQLITE_CANTOPEN ->

@@ -28,26 +28,13 @@ import java.util.Map;
 /**
  * Reads the whole store. While reading, this class verifies the checksum of each row, and checks that each namespace
  * has the expected number of rows and no gaps in its history.
+ *
+ * @param connection a connection to a database of the current schema version
  */
-final class SqliteReader {
-    private final Connection connection;
-
-    /** @param connection a connection to a database of the current schema version */
-    SqliteReader(Connection connection) {
-        this.connection = connection;
-    }
+record SqliteReader(Connection connection) {
 
     /** @param damaged the problem of each namespace that is corrupt, and therefore absent from {@code intact} */
     record Namespaces(Map<NamespaceName, StoredNamespace> intact, Map<NamespaceName, String> damaged) {}
-
-    /** Reads a store in which every namespace must be intact. */
-    Map<NamespaceName, StoredNamespace> read() throws SQLException, IOException {
-        Namespaces namespaces = readEach();
-        if (!namespaces.damaged().isEmpty()) {
-            throw new IOException(namespaces.damaged().values().iterator().next());
-        }
-        return namespaces.intact();
-    }
 
     /** @throws IOException if the store has damage that cannot be attributed to a namespace */
     Namespaces readEach() throws SQLException, IOException {
@@ -96,23 +83,16 @@ final class SqliteReader {
         List<Branches.Branch> branches = new ArrayList<>();
         rows(Row.BRANCH, "first", number, name)
                 .forEach((first, branch) -> branches.add(new Branches.Branch(branch.number(), first)));
+        EndedSessions ended = endedSessions(number, name);
         NamespaceState state = NamespaceState.of(
-                body.revision(),
-                body.bootstrap(),
-                body.leader(),
-                nodes,
-                endedSessions(number, name),
-                Branches.of(branches));
-        require(name, state.nodes().size() == body.nodes(), "has a node count that does not match its stored rows");
-        require(
-                name,
-                state.endedSessions().byNode().size() == body.ended(),
-                "has an ended-session count that does not match its stored rows");
-        require(name, body.branches() == branches.size(), "has a branch count that does not match its stored rows");
-        require(
-                name,
-                history.isEmpty() || history.get(history.size() - 1).revision() == body.revision(),
-                "has a change log whose last entry is not at the namespace's current revision");
+                body.revision(), body.bootstrap(), body.leader(), nodes, ended, Branches.of(branches));
+        requireCount(name, "a node", body.nodes(), nodes.size());
+        requireCount(name, "an ended-session", body.ended(), ended.byNode().size());
+        requireCount(name, "a branch", body.branches(), branches.size());
+        if (!history.isEmpty() && history.get(history.size() - 1).revision() != body.revision()) {
+            throw new IOException("namespace " + name
+                    + " has a change log whose last entry is not at the namespace's current revision");
+        }
         return new StoredNamespace(state, RetainedHistory.trim(history, namespaces, state));
     }
 
@@ -175,9 +155,9 @@ final class SqliteReader {
                 "namespace " + name + " has a row out of sequence (table \"" + row.table() + "\", key " + key + ")");
     }
 
-    private static void require(String namespace, boolean condition, String problem) throws IOException {
-        if (!condition) {
-            throw new IOException("namespace " + namespace + " " + problem);
+    private static void requireCount(String name, String kind, int expected, int actual) throws IOException {
+        if (actual != expected) {
+            throw new IOException("namespace " + name + " has " + kind + " count that does not match its stored rows");
         }
     }
 }

@@ -86,12 +86,8 @@ public final class SqliteRecordStore implements RecordStore, AutoCloseable {
     }
 
     static void put(Connection connection, RawRecord record) throws SQLException {
-        Queries.execute(
-                connection,
-                "INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)",
-                record.kind(),
-                record.key(),
-                record.json());
+        String sql = "INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)";
+        Queries.execute(connection, sql, record.kind(), record.key(), record.json());
     }
 
     static List<RawRecord> readAll(Connection connection) throws SQLException {

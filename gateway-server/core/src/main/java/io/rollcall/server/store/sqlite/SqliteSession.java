@@ -9,7 +9,6 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.registry.SessionEnd;
-import io.rollcall.server.store.ChangedNodes;
 import io.rollcall.server.store.RetainedEntries;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.Row.BranchBody;
@@ -132,7 +131,7 @@ final class SqliteSession {
         String name = changes.namespace().value();
         int number = numbers.computeIfAbsent(changes.namespace(), unused -> numbers.size() + 1);
         List<LogEntry> entries = changes.entries();
-        for (Map.Entry<NodeId, Boolean> touched : ChangedNodes.of(entries).entrySet()) {
+        for (Map.Entry<NodeId, Boolean> touched : changes.changedNodes().entrySet()) {
             NodeId id = touched.getKey();
             Optional<Node> node = after.node(id);
             if (node.isPresent()) {

@@ -55,13 +55,12 @@ public final class SqliteStore implements RegistryStore {
      */
     private @Nullable Namespaces preloaded;
 
-    private SqliteStore(
-            DatabaseFile file, SqliteSession session, String registryId, long branch, @Nullable Namespaces preloaded)
-            throws IOException {
+    private SqliteStore(DatabaseFile file, Connection connection, long branch, @Nullable Namespaces preloaded)
+            throws SQLException, IOException {
         this.file = file;
-        this.database = new Database(file, session.connection());
-        this.session = session;
-        this.registryId = registryId;
+        this.database = new Database(file, connection);
+        this.registryId = Queries.strings(connection, "SELECT id FROM registry").get(0);
+        this.session = new SqliteSession(connection);
         this.branch = branch;
         this.committer = database::commit;
         this.preloaded = preloaded;
@@ -85,11 +84,7 @@ public final class SqliteStore implements RegistryStore {
      *     unchanged, and the message explains what to do.
      */
     public static SqliteStore open(Path directory, SecureRandom random) throws IOException {
-        return open(directory, random, Schema.current());
-    }
-
-    static SqliteStore open(Path directory, SecureRandom random, Schema schema) throws IOException {
-        return open(directory, random, schema, Level.INFO);
+        return open(directory, random, Schema.current(), Level.INFO);
     }
 
     /** @param level the level at which the registry id is logged */
@@ -107,18 +102,14 @@ public final class SqliteStore implements RegistryStore {
             Connection connection = Sqlite.connect(file);
             try {
                 schema.upgrade(connection);
-                String registryId = readId(connection);
-                SqliteSession session = new SqliteSession(connection);
-                log.atLevel(level)
-                        .log(
-                                "{} the store {} with registry id {}",
-                                isNew ? "created" : "opened",
-                                file.path(),
-                                registryId);
-                return new SqliteStore(file, session, registryId, RegistryIds.newBranch(random), preloaded);
+                SqliteStore store = new SqliteStore(file, connection, RegistryIds.newBranch(random), preloaded);
+                String action = isNew ? "created" : "opened";
+                log.atLevel(level).log("{} the store {} with registry id {}", action, file.path(), store.registryId);
+                return store;
             } catch (SQLException | IOException | RuntimeException | Error e) {
-                Sqlite.close(connection, e);
-                throw e;
+                try (connection) {
+                    throw e;
+                }
             }
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
@@ -180,15 +171,11 @@ public final class SqliteStore implements RegistryStore {
     /** Reads a store in which every namespace must be intact. */
     static Map<NamespaceName, StoredNamespace> read(DatabaseFile file, Connection connection)
             throws SQLException, IOException {
-        try {
-            return new SqliteReader(connection).read();
-        } catch (IOException e) {
-            throw file.damaged(String.valueOf(e.getMessage()), e);
+        Namespaces namespaces = readEach(file, connection);
+        if (!namespaces.damaged().isEmpty()) {
+            throw file.damaged(namespaces.damaged().values().iterator().next());
         }
-    }
-
-    private static String readId(Connection connection) throws SQLException {
-        return Queries.strings(connection, "SELECT id FROM registry").get(0);
+        return namespaces.intact();
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             Enrollment enrollment,
             CertificateBlocklist blocklist)
             throws IOException {
-        deletions = new Deletions(records, registry, cluster.audit(), base.alarms(), base.onChange(), base.clock());
+        deletions = new Deletions(base, records, registry, cluster.audit());
         Namespaces namespaces = enrollment.state().namespaces().records();
         nameUses = new NameUses(
                 base.config(),

@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.deletion;
 
 import com.google.common.collect.Comparators;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Registry;
@@ -36,7 +37,7 @@ final class Deletions {
     private final Registry registry;
     private final Audit audit;
     private final Alarms alarms;
-    private final Consumer<Optional<NamespaceName>> onChange;
+    private final Consumer<NamespaceName> onChange;
     private final Clock clock;
     private final StoredRecords<NamespaceDeletion> records;
 
@@ -57,24 +58,14 @@ final class Deletions {
     /** @param at the time until which this gateway may have logged events of the deleted namespace */
     private record Ended(NamespaceDeletion deletion, Instant at) {}
 
-    /**
-     * @param onChange called when a deletion begins or ends at this gateway, and must not block
-     * @throws IOException if the store is unreadable or corrupt
-     */
-    Deletions(
-            DamagedRecords store,
-            Registry registry,
-            Audit audit,
-            Alarms alarms,
-            Consumer<Optional<NamespaceName>> onChange,
-            Clock clock)
-            throws IOException {
+    /** @throws IOException if the store is unreadable or corrupt */
+    Deletions(BasePart base, DamagedRecords store, Registry registry, Audit audit) throws IOException {
         this.store = store;
         this.registry = registry;
         this.audit = audit;
-        this.alarms = alarms;
-        this.onChange = onChange;
-        this.clock = clock;
+        this.alarms = base.alarms();
+        this.onChange = base::changed;
+        this.clock = base.clock();
         restoredAt = RestoreRecord.find(store).map(RestoreRecord::time);
         records = new StoredRecords<>(
                 store,
@@ -105,7 +96,7 @@ final class Deletions {
             registry.beginDeletion(name);
             begun.complete(null);
             audit.flushSummaries();
-            onChange.accept(Optional.of(name));
+            onChange.accept(name);
         }
     }
 
@@ -121,7 +112,7 @@ final class Deletions {
             store.forget(name);
             registry.endDeletion(name);
             pending.remove(name);
-            onChange.accept(Optional.of(name));
+            onChange.accept(name);
             end.complete(true);
         }
     }
@@ -180,8 +171,7 @@ final class Deletions {
 
     /** Reads a record from the store, because the cached record may lag behind another gateway's change. */
     Optional<NamespaceDeletion> refresh(NamespaceName name) throws IOException {
-        records.refresh(name.value());
-        return find(name);
+        return records.refresh(name.value());
     }
 
     /** Returns the change for another write's transaction. Call {@link #refresh} after that write. */

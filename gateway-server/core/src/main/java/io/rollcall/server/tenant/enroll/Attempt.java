@@ -10,6 +10,8 @@ import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
@@ -18,11 +20,13 @@ import java.security.PublicKey;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known facts about one request for credentials, for its audit record. Until a proof has been verified, the record
- * names no namespace, so that unauthenticated clients cannot write to a tenant's audit log. Used by one thread.
+ * The known facts about one request for credentials, for its audit record and the identity that it enrolls. Until a
+ * proof has been verified, the record names no namespace, so that unauthenticated clients cannot write to a tenant's
+ * audit log. Used by one thread.
  */
 final class Attempt {
     private final String address;
@@ -38,22 +42,14 @@ final class Attempt {
         this.address = address;
     }
 
-    void signedBy(PublicKey requestKey) {
+    void signedBy(PublicKey requestKey, @Nullable String machine) {
         key = KeyFingerprint.of(requestKey);
+        machineName = machine;
     }
 
     /** Returns the fingerprint of the request's key. */
     String key() {
         return key;
-    }
-
-    void named(@Nullable String name) {
-        machineName = name;
-    }
-
-    @Nullable
-    String machineName() {
-        return machineName;
     }
 
     /** Records that the request has a genuine proof for the namespace, although the proof may no longer be usable. */
@@ -62,9 +58,27 @@ final class Attempt {
         version = currentVersion;
     }
 
-    /** Returns the version with which a new identity starts, so that an enrollment needs only one write. */
-    String version() {
-        return version;
+    /**
+     * Returns the identity that this proven request enrolls with either a join token or a pod. The identity starts with
+     * the current version, so that an enrollment needs only one write.
+     */
+    EnrolledIdentity newIdentity(IdentityName name, @Nullable JoinTokenRecord token, @Nullable Pod pod, Instant now) {
+        ManagedNamespace proven = Objects.requireNonNull(namespace);
+        return new EnrolledIdentity(
+                proven.ref(),
+                name,
+                key,
+                token == null ? null : token.id(),
+                token == null ? null : token.createdBy(),
+                pod,
+                pod == null ? machineName : pod.name(),
+                token != null && token.options().ephemeral(),
+                null,
+                now,
+                now,
+                proven.signing(now).generation(),
+                version,
+                null);
     }
 
     void concerns(IdentityName name) {

@@ -18,33 +18,17 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Issues credentials to an identity that has proved itself, with the CA that currently signs. Thread-safe. */
-final class CredentialIssuer {
+record CredentialIssuer(
+        Authorities authorities,
+        RenewalLog renewals,
+        Rollout rollout,
+        Supplier<IdentityConfig> config,
+        SecureRandom random,
+        Clock clock) {
     /** A node renews after 45 to 55 percent of the lifetime, so that nodes that enrolled together drift apart. */
     private static final double MIN_RENEWAL_POINT = 0.45;
 
     private static final double MAX_RENEWAL_POINT = 0.55;
-
-    private final Authorities authorities;
-    private final RenewalLog renewals;
-    private final Rollout rollout;
-    private final Supplier<IdentityConfig> config;
-    private final SecureRandom random;
-    private final Clock clock;
-
-    CredentialIssuer(
-            Authorities authorities,
-            RenewalLog renewals,
-            Rollout rollout,
-            Supplier<IdentityConfig> config,
-            SecureRandom random,
-            Clock clock) {
-        this.authorities = authorities;
-        this.renewals = renewals;
-        this.rollout = rollout;
-        this.config = config;
-        this.random = random;
-        this.clock = clock;
-    }
 
     /** Call this method before an enrollment, so that a gateway that cannot issue does not use up a token. */
     void requireCanIssue(ManagedNamespace namespace) throws EnrollmentRefusedException {

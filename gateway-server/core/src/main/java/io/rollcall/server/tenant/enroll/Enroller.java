@@ -95,8 +95,7 @@ public final class Enroller {
 
     private IssuedCredentials issue(EnrollmentRequest request, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
-        attempt.signedBy(request.key());
-        attempt.named(request.machineName());
+        attempt.signedBy(request.key(), request.machineName());
         if (freshness.isBehind()) {
             throw Reason.UNAVAILABLE.because("this gateway may have missed a revocation; use another gateway");
         }

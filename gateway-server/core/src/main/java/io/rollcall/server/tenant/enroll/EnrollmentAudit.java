@@ -18,20 +18,8 @@ import java.util.function.Supplier;
  * Records enrollments and refusals in the audit log. Renewals are only counted, because the log already has the serial
  * number of each certificate that connects. Thread-safe.
  */
-final class EnrollmentAudit {
+record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, RequestCounts counts, Clock clock) {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(50, 1);
-
-    private final Audit audit;
-    private final Supplier<IdentityConfig> config;
-    private final RequestCounts counts;
-    private final Clock clock;
-
-    EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, RequestCounts counts, Clock clock) {
-        this.audit = audit;
-        this.config = config;
-        this.counts = counts;
-        this.clock = clock;
-    }
 
     /** A write to the store. */
     interface Write {

@@ -16,33 +16,17 @@ import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
 /** Enrolls and renews the pods of a namespace's {@link KubernetesRule}. Thread-safe. */
-final class PodEnrollment {
-    private final KubernetesKeys keys;
-    private final Identities identities;
-    private final IdentityCollector collector;
-    private final EnrollmentLimits limits;
-    private final EnrollmentAudit audit;
-    private final Clock clock;
-
-    PodEnrollment(
-            KubernetesKeys keys,
-            Identities identities,
-            IdentityCollector collector,
-            EnrollmentLimits limits,
-            EnrollmentAudit audit,
-            Clock clock) {
-        this.keys = keys;
-        this.identities = identities;
-        this.collector = collector;
-        this.limits = limits;
-        this.audit = audit;
-        this.clock = clock;
-    }
+record PodEnrollment(
+        KubernetesKeys keys,
+        Identities identities,
+        IdentityCollector collector,
+        EnrollmentLimits limits,
+        EnrollmentAudit audit,
+        Clock clock) {
 
     /**
      * Returns the refusal of a token whose signature was not verified. It must not reveal which namespaces have a rule,
@@ -123,23 +107,7 @@ final class PodEnrollment {
             attempt.detail("replaced_key", previous.key());
         }
         limits.countPodKey(namespace.ref(), name);
-        Instant now = clock.instant();
-        int authority = namespace.signing(now).generation();
-        EnrolledIdentity identity = new EnrolledIdentity(
-                namespace.ref(),
-                name,
-                attempt.key(),
-                null,
-                null,
-                pod,
-                pod.name(),
-                false,
-                null,
-                now,
-                now,
-                authority,
-                attempt.version(),
-                null);
+        EnrolledIdentity identity = attempt.newIdentity(name, null, pod, clock.instant());
         audit.enroll(attempt, () -> identities.put(previous, identity));
         return identity;
     }

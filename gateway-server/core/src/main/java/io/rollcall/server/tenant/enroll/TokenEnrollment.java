@@ -14,7 +14,6 @@ import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -115,22 +114,7 @@ final class TokenEnrollment {
             }
             attempt.detail("replaced_key", previous.key());
         }
-        Instant now = clock.instant();
-        EnrolledIdentity identity = new EnrolledIdentity(
-                namespace.ref(),
-                name,
-                attempt.key(),
-                token.id(),
-                token.createdBy(),
-                null,
-                attempt.machineName(),
-                token.options().ephemeral(),
-                null,
-                now,
-                now,
-                namespace.signing(now).generation(),
-                attempt.version(),
-                null);
+        EnrolledIdentity identity = attempt.newIdentity(name, token, null, clock.instant());
         audit.enroll(attempt, () -> identities.enroll(token, known, previous, identity));
         return identity;
     }

@@ -119,14 +119,12 @@ public final class Identities {
 
     /** Like {@link #find}, but reads the store, so it includes a change that another gateway has just made. */
     public Optional<EnrolledIdentity> findLatest(Ref namespace, IdentityName name) throws IOException {
-        records.refresh(namespace.key(name));
-        return find(namespace, name);
+        return records.refresh(namespace.key(name));
     }
 
     /** Reads from the store whether a join token has enrolled the key with this fingerprint. */
     public Optional<EnrolledKey> findKey(Ref namespace, String key) throws IOException {
-        keys.refresh(namespace.key(key));
-        return keys.get(namespace.key(key));
+        return keys.refresh(namespace.key(key));
     }
 
     /** Returns the identities of all namespaces whose machine has this name, ignoring case. */

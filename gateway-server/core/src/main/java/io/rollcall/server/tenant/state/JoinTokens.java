@@ -67,8 +67,7 @@ public final class JoinTokens {
 
     /** Reads a token from the store, so the result includes a change that another gateway has just made. */
     public Optional<JoinTokenRecord> findLatest(Ref namespace, String id) throws IOException {
-        records.refresh(namespace.key(id));
-        return records.get(namespace.key(id));
+        return records.refresh(namespace.key(id));
     }
 
     public Created create(Administrator by, Ref namespace, JoinTokenOptions options)
@@ -78,16 +77,9 @@ public final class JoinTokens {
         random.nextBytes(bytes);
         JoinToken.Secret secret = new JoinToken.Secret(
                 RandomIds.next(random), Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
+        String secretHash = hash(secret.value()).toString();
         JoinTokenRecord token = new JoinTokenRecord(
-                namespace,
-                secret.id(),
-                hash(secret.value()).toString(),
-                options,
-                by.name(),
-                clock.instant(),
-                0,
-                null,
-                null);
+                namespace, secret.id(), secretHash, options, by.name(), clock.instant(), 0, null, null);
         records.replace(key(token), null, token, by.conditions());
         return new Created(token, secret);
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import com.google.common.collect.Comparators;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -77,20 +78,13 @@ public record ManagedNamespace(
 
     /** Returns the time by which all credentials that were issued until {@code now} have expired. */
     public Instant lastExpiry(Instant now) {
-        Instant expiry = now.plus(settings.credentialLifetime());
-        return expiry.isAfter(longerCredentialsUntil) ? expiry : longerCredentialsUntil;
+        return Comparators.max(now.plus(settings.credentialLifetime()), longerCredentialsUntil);
     }
 
     public ManagedNamespace withSettings(IssuanceRules changed, Instant now) {
         boolean isShorter = changed.credentialLifetime().compareTo(settings.credentialLifetime()) < 0;
-        return new ManagedNamespace(
-                name,
-                id,
-                createdBy,
-                createdAt,
-                changed,
-                authorities,
-                isShorter ? lastExpiry(now) : longerCredentialsUntil);
+        Instant until = isShorter ? lastExpiry(now) : longerCredentialsUntil;
+        return new ManagedNamespace(name, id, createdBy, createdAt, changed, authorities, until);
     }
 
     public ManagedNamespace withAuthorities(List<Authority> changed) {

@@ -56,8 +56,7 @@ public final class Namespaces {
 
     /** Like {@link #find}, but reads the store, so it includes a change that another gateway has just made. */
     public Optional<NamespaceRecord> findLatest(String name) throws IOException {
-        records.refresh(name);
-        return find(name);
+        return records.refresh(name);
     }
 
     /** Returns all records, in no particular order. */
@@ -87,15 +86,9 @@ public final class Namespaces {
         List<Change> conditions = new ArrayList<>(others);
         for (Map.Entry<String, String> content : contents.entrySet()) {
             String key = content.getKey();
-            chunks.refresh(key);
-            if (chunks.get(key).isEmpty()) {
-                write(
-                        next.source(),
-                        chunks,
-                        key,
-                        null,
-                        new Chunk(next.name(), content.getValue(), clock.instant()),
-                        others);
+            if (chunks.refresh(key).isEmpty()) {
+                Chunk added = new Chunk(next.name(), content.getValue(), clock.instant());
+                write(next.source(), chunks, key, null, added, others);
             }
             // A chunk that an import could only cache is stored by this change. Otherwise, it is just a condition.
             Chunk chunk = chunks.get(key).orElseThrow(WriteConflictException::new);

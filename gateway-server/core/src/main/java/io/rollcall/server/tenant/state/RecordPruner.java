@@ -14,20 +14,8 @@ import org.slf4j.LoggerFactory;
  * Deletes the records that no longer have an effect: retired CAs, old join tokens, and everything that belonged to a
  * deleted namespace. All gateways prune, and the first write wins.
  */
-final class RecordPruner {
+record RecordPruner(ManagedNamespaces namespaces, JoinTokens tokens, Identities identities, RenewalLog renewals) {
     private static final Logger log = LoggerFactory.getLogger(RecordPruner.class);
-
-    private final ManagedNamespaces namespaces;
-    private final JoinTokens tokens;
-    private final Identities identities;
-    private final RenewalLog renewals;
-
-    RecordPruner(ManagedNamespaces namespaces, JoinTokens tokens, Identities identities, RenewalLog renewals) {
-        this.namespaces = namespaces;
-        this.tokens = tokens;
-        this.identities = identities;
-        this.renewals = renewals;
-    }
 
     /** Caches which namespaces were deleted, for the duration of one pruning pass. */
     final class DeletedNamespaces {

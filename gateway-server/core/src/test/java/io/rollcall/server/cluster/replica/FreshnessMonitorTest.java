@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 class FreshnessMonitorTest {
@@ -37,8 +36,7 @@ class FreshnessMonitorTest {
     };
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final ReplicaFreshness freshness = new ReplicaFreshness(etcd, keys, clock);
-    private final FreshnessMonitor monitor =
-            new FreshnessMonitor(freshness, () -> isReplicating, alarms, Executors.newSingleThreadScheduledExecutor());
+    private final FreshnessMonitor monitor = new FreshnessMonitor(freshness, () -> isReplicating, alarms);
 
     private List<Alarm.AlarmType> alarmsAfter(Duration time) {
         for (long i = 0; i < time.dividedBy(ReplicaFreshness.PROBE_INTERVAL); i++) {

@@ -50,7 +50,7 @@ class AuditRetentionTest {
 
     private void enforceAfter(Duration elapsed) throws IOException {
         clock.advance(elapsed);
-        log.audit.retention().enforce();
+        log.audit.retention.enforce();
     }
 
     @Test

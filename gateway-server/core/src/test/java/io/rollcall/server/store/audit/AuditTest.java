@@ -79,7 +79,7 @@ class AuditTest {
 
     @Test
     void aRestart_continuesEveryChain() throws Exception {
-        ChainHead head = stoppedLog().audit.checkpoints().head();
+        ChainHead head = stoppedLog().audit.checkpoints.head();
         try (TestLog log = start()) {
             log.write("alpha", "a4");
             assertThat(log.with("word", "a4").get(0).get("seq").asInt()).isEqualTo(4);
@@ -109,7 +109,7 @@ class AuditTest {
         try (TestLog log = start()) {
             assertThat(log.raisedAlarms()).isEmpty();
             assertThat(log.words()).endsWith("later");
-            assertThat(log.verify(stopped.audit.checkpoints().head())).isNotEqualTo("ok");
+            assertThat(log.verify(stopped.audit.checkpoints.head())).isNotEqualTo("ok");
         }
     }
 

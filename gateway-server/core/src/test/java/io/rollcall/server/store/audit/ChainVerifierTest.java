@@ -155,7 +155,7 @@ class ChainVerifierTest extends AuditTrailFixture {
 
     @Test
     void damageThatTheGatewayHasRecorded_isReported() throws Exception {
-        log.audit.checkpoints().reportDamage("alpha", "records were missing");
+        log.audit.checkpoints.reportDamage("alpha", "records were missing");
         log.flush();
         assertThat(summaries())
                 .contains("Warning: record 5 of chain alpha reports earlier damage: records were missing");

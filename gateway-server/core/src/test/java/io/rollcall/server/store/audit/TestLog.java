@@ -80,8 +80,8 @@ public final class TestLog implements AutoCloseable {
     }
 
     ChainHead checkpoint() throws IOException {
-        audit.checkpoints().writeIfChanged();
-        return audit.checkpoints().head();
+        audit.checkpoints.writeIfChanged();
+        return audit.checkpoints.head();
     }
 
     /** Makes writes fail, by moving the database away. */

@@ -22,6 +22,7 @@ import io.rollcall.server.store.testing.ScriptedNamespace;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -68,6 +69,9 @@ class EtcdBackupTest {
         AtomicInteger calls = new AtomicInteger();
         return (Etcd) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Etcd.class}, (proxy, called, arguments) -> {
+                    if (called.isDefault()) {
+                        return InvocationHandler.invokeDefault(proxy, called, arguments);
+                    }
                     if (called.getName().equals(method) && calls.incrementAndGet() == number) {
                         action.execute();
                     }

@@ -15,6 +15,7 @@ import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,9 @@ class EtcdRegistryTest {
         AtomicInteger sent = new AtomicInteger();
         return (Etcd) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Etcd.class}, (proxy, method, arguments) -> {
+                    if (method.isDefault()) {
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
                     if (method.getName().equals("txn") && sent.incrementAndGet() == number) {
                         action.execute();
                     }

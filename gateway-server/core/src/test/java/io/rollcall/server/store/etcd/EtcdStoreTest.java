@@ -46,11 +46,6 @@ class EtcdStoreTest extends RegistryStoreContract {
         };
     }
 
-    @Override
-    protected boolean isDurable() {
-        return true;
-    }
-
     @Test
     void recordWritesOfTwoGateways_areConditional() throws Exception {
         try (EtcdClient first = client(SharedEtcd.get());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.event.Level;
 
 /** Tests migrations from an earlier schema version to the current one. */
 class SchemaTest {
@@ -81,10 +82,10 @@ class SchemaTest {
             first.upgrade(connection);
             DatabaseFile.mark(connection, "0123456789abcdef", DatabaseFile.LIVE);
         }
-        try (SqliteStore store = SqliteStore.open(dir, new SecureRandom(), new Schema(steps))) {
+        try (SqliteStore store = SqliteStore.open(dir, new SecureRandom(), new Schema(steps), Level.INFO)) {
             assertThat(store.load()).isEmpty();
         }
-        assertThatThrownBy(() -> SqliteStore.open(dir, new SecureRandom(), first))
+        assertThatThrownBy(() -> SqliteStore.open(dir, new SecureRandom(), first, Level.INFO))
                 .hasMessageContaining("newer gateway");
     }
 }

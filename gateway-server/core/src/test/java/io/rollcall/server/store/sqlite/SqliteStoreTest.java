@@ -23,11 +23,6 @@ class SqliteStoreTest extends RegistryStoreContract {
         return SqliteStore.open(dir, new SecureRandom());
     }
 
-    @Override
-    protected boolean isDurable() {
-        return true;
-    }
-
     @Test
     void i4_withManyNamespaces_onlyTheLatestHistoryIsLoaded(@TempDir Path crowded) throws IOException {
         try (RegistryStore store = SqliteStore.open(crowded, new SecureRandom())) {

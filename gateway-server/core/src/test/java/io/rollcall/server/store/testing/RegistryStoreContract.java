@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract tests that every store must pass. A store's test class extends this class and implements {@link #open}.
- * The tests share no state.
+ * The contract tests that every durable store must pass. A store's test class extends this class and implements
+ * {@link #open}. The tests share no state.
  */
 public abstract class RegistryStoreContract {
     private final ScriptedNamespace alpha = new ScriptedNamespace("alpha");
@@ -29,9 +29,6 @@ public abstract class RegistryStoreContract {
 
     /** Opens the store under test. Repeated calls within one test must open the same store. */
     protected abstract RegistryStore open() throws IOException;
-
-    /** Returns whether commits survive reopening the store. */
-    protected abstract boolean isDurable();
 
     @BeforeEach
     void openFirst() throws IOException {
@@ -57,14 +54,10 @@ public abstract class RegistryStoreContract {
         store.close();
     }
 
-    /**
-     * Closes and reopens a durable store to simulate a gateway restart. Does nothing for a store that is not durable.
-     */
+    /** Closes and reopens the store to simulate a gateway restart. */
     private void reopen() throws IOException {
-        if (isDurable()) {
-            store.close();
-            openAndStartBranch();
-        }
+        store.close();
+        openAndStartBranch();
     }
 
     /**
@@ -96,15 +89,10 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
-    void theRegistryId_isStableAndUnique() throws IOException {
+    void theRegistryId_isStable() throws IOException {
         String id = store.registryId();
         reopen();
         assertThat(store.registryId()).isEqualTo(id);
-        if (!isDurable()) {
-            try (RegistryStore another = open()) {
-                assertThat(another.registryId()).isNotEqualTo(id);
-            }
-        }
     }
 
     @Test
@@ -239,12 +227,12 @@ public abstract class RegistryStoreContract {
         commit(List.of(alpha.register(1, 2).take()));
         reopen();
         long second = branchOf(alpha);
-        assertThat(second != first).isEqualTo(isDurable());
+        assertThat(second).isNotEqualTo(first);
         commit(List.of(alpha.startAs(second).register(1, 3).take()));
         reopen();
         assertThat(branches(alpha)).isEqualTo(alpha.state().branches().oldestFirst());
         assertThat(branches(alpha).get(0)).isEqualTo(new Branch(first, 1));
-        assertThat(branches(alpha)).hasSize(isDurable() ? 2 : 1);
+        assertThat(branches(alpha)).hasSize(2);
     }
 
     @Test
@@ -262,10 +250,7 @@ public abstract class RegistryStoreContract {
         commit(List.of(alpha.raiseEpoch().take()));
         reopen();
         assertThat(branches(alpha))
-                .isEqualTo(
-                        isDurable()
-                                ? List.of(new Branch(second, 2), new Branch(third, RegistryStore.RETAINED_ENTRIES + 3))
-                                : List.of(new Branch(second, 1)));
+                .isEqualTo(List.of(new Branch(second, 2), new Branch(third, RegistryStore.RETAINED_ENTRIES + 3)));
     }
 
     private List<Branch> branches(ScriptedNamespace namespace) throws IOException {
