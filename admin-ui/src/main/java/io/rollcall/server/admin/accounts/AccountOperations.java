@@ -16,15 +16,7 @@ import java.util.List;
  * {@link AuditedActions#requireAccountManager}, because even a "name already exists" error reveals another tenant's
  * users.
  */
-public final class AccountOperations {
-
-    private final Accounts accounts;
-    private final AuditedActions actions;
-
-    public AccountOperations(Accounts accounts, AuditedActions actions) {
-        this.accounts = accounts;
-        this.actions = actions;
-    }
+public record AccountOperations(Accounts accounts, AuditedActions actions) {
 
     /** Returns an account. Responds with 404 if it does not exist. */
     public Account existing(String name) {

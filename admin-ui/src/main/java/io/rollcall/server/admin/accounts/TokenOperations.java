@@ -15,20 +15,12 @@ import java.util.regex.Pattern;
  * Validates, audits and applies changes to API tokens, for the pages and the API. The routes must first call
  * {@link AuditedActions#requireAccountManager}.
  */
-public final class TokenOperations {
+public record TokenOperations(ApiTokens tokens, AuditedActions actions) {
 
     public static final int DEFAULT_DAYS = 90;
     public static final int MAX_DAYS = 366;
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
-
-    private final ApiTokens tokens;
-    private final AuditedActions actions;
-
-    public TokenOperations(ApiTokens tokens, AuditedActions actions) {
-        this.tokens = tokens;
-        this.actions = actions;
-    }
 
     /** @throws IllegalArgumentException if the name or the lifetime is invalid; the message is meant for the user */
     public IssuedSecret create(Context ctx, String name, RoleBindings access, int days) {

@@ -17,15 +17,7 @@ import java.util.Optional;
  * Shows the confirmation form for an action. When the user submits the form, this class records the action and the
  * user's reason in the audit log, and then applies the change. Thread-safe.
  */
-public final class ActionPage {
-
-    private final Pages pages;
-    private final AuditedActions actions;
-
-    public ActionPage(Pages pages, AuditedActions actions) {
-        this.pages = pages;
-        this.actions = actions;
-    }
+public record ActionPage(Pages pages, AuditedActions actions) {
 
     void show(Context ctx, ActionForm form) {
         String namespace = ctx.pathParamMap().get("name");

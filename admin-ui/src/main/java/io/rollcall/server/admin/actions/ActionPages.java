@@ -9,12 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Serves the pages that clear a namespace's leader and reset its bootstrap state. */
-public final class ActionPages {
-    private final ActionPage page;
-
-    public ActionPages(ActionPage page) {
-        this.page = page;
-    }
+public record ActionPages(ActionPage page) {
 
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}/clear-leader", ctx -> page.show(ctx, clearLeaderForm(namespace(ctx))));

@@ -15,15 +15,9 @@ import java.util.List;
  * string ({@code ?member=alpha/node/7&serial=1f2e}). To block a certificate that the console does not list, such as one
  * on a stolen disk, the user types the certificate's holder and serial number into the form.
  */
-public final class BlockPages {
+public record BlockPages(ActionPage page) {
     private static final String MEMBER = "member";
     private static final String SERIAL = "serial";
-
-    private final ActionPage page;
-
-    public BlockPages(ActionPage page) {
-        this.page = page;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get("/certificates/block", ctx -> {

@@ -10,14 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Serves {@code /namespaces/{name}/delete}, on which an administrator confirms a deletion by typing the name. */
-public final class DeleteNamespacePage {
+public record DeleteNamespacePage(ActionPage page) {
     private static final String PATH = "/namespaces/{name}/delete";
-
-    private final ActionPage page;
-
-    public DeleteNamespacePage(ActionPage page) {
-        this.page = page;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> page.show(ctx, form(ctx)));

@@ -7,14 +7,8 @@ import io.rollcall.server.admin.viewer.Viewer;
 import java.util.List;
 
 /** Serves {@code /gateways/{id}/dismiss}, which removes a lost or stopped gateway from the Gateways page. */
-public final class DismissGatewayPage {
+public record DismissGatewayPage(ActionPage page) {
     private static final String PATH = "/gateways/{id}/dismiss";
-
-    private final ActionPage page;
-
-    public DismissGatewayPage(ActionPage page) {
-        this.page = page;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> page.show(ctx, form(absentGateway(ctx))));

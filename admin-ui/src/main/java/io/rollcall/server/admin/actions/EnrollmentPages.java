@@ -12,17 +12,9 @@ import java.time.Instant;
 import java.util.List;
 
 /** Serves the pages that rotate a managed namespace's CA and revoke a join token. */
-public final class EnrollmentPages {
+public record EnrollmentPages(ActionPage page, Clock clock) {
     private static final String ROTATE = "/namespaces/{name}/rotate-ca";
     private static final String REVOKE_TOKEN = "/namespaces/{name}/join-tokens/{id}/revoke";
-
-    private final ActionPage page;
-    private final Clock clock;
-
-    public EnrollmentPages(ActionPage page, Clock clock) {
-        this.page = page;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(ROTATE, ctx -> page.show(ctx, rotateForm(namespace(ctx), clock.instant())));

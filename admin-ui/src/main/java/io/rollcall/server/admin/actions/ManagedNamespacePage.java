@@ -24,19 +24,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Serves the form that creates a managed namespace, and the same form for the settings of an existing one. */
-public final class ManagedNamespacePage {
+public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
     /** This path is outside {@code /namespaces/}, where it would hide a namespace of the same name. */
     private static final String CREATE = "/create-namespace";
 
     private static final String CONFIGURE = "/namespaces/{name}/configure";
-
-    private final Pages pages;
-    private final AuditedActions actions;
-
-    public ManagedNamespacePage(Pages pages, AuditedActions actions) {
-        this.pages = pages;
-        this.actions = actions;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(CREATE, ctx -> {

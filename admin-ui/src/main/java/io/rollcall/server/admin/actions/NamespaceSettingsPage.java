@@ -34,12 +34,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Serves a namespace's Settings tab, whose form has one field for each timeout, policy and quota. */
-public final class NamespaceSettingsPage {
+public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock clock) {
     private static final String PATH = "/namespaces/{name}/settings";
-
-    private final Pages pages;
-    private final AuditedActions actions;
-    private final Clock clock;
 
     /**
      * @param values the text of each field, by its name
@@ -65,12 +61,6 @@ public final class NamespaceSettingsPage {
 
     /** The cards beside the form, which are refreshed. */
     public record Cards(NamespaceSummary summary, Optional<EnrollmentModel> enrollment, boolean mayReset) {}
-
-    public NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock clock) {
-        this.pages = pages;
-        this.actions = actions;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> show(ctx, ""));

@@ -24,14 +24,9 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves the route of {@code rollcall namespace apply}, which creates or updates a namespace with an external CA. */
-public final class ApplyApi {
-    private final AuditedActions actions;
+public record ApplyApi(AuditedActions actions) {
 
     record Reply(String name, String result, List<String> changes) {}
-
-    public ApplyApi(AuditedActions actions) {
-        this.actions = actions;
-    }
 
     public void register(RoutesConfig routes) {
         routes.put("/api/v1/namespaces/{name}", ctx -> {

@@ -8,14 +8,8 @@ import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.viewer.Viewer;
 
 /** Serves {@code DELETE /api/v1/namespaces/{name}}, whose body must repeat the name. */
-public final class DeletionApi {
+public record DeletionApi(AuditedActions actions) {
     private static final String CONFIRM = "confirm";
-
-    private final AuditedActions actions;
-
-    public DeletionApi(AuditedActions actions) {
-        this.actions = actions;
-    }
 
     public void register(RoutesConfig routes) {
         routes.delete("/api/v1/namespaces/{name}", ctx -> {

@@ -22,20 +22,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /api/v1/namespaces/{name}/join-tokens}. Only the response that creates a token contains its secret. */
-public final class JoinTokenApi {
+public record JoinTokenApi(AuditedActions actions, Clock clock) {
 
     private static final String PATH = "/api/v1/namespaces/{name}/join-tokens";
 
     /** The approximate size of a token in memory. */
     private static final long TOKEN_BYTES = 1_000;
-
-    private final AuditedActions actions;
-    private final Clock clock;
-
-    public JoinTokenApi(AuditedActions actions, Clock clock) {
-        this.actions = actions;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, this::list);

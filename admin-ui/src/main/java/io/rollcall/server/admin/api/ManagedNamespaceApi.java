@@ -27,20 +27,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Serves the routes that create managed namespaces, rotate their CAs, and configure any namespace. */
-public final class ManagedNamespaceApi {
+public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
 
     private static final String LIFETIME = "credential_lifetime";
     private static final String DISCOVERY = "discovery_credentials";
     private static final String KUBERNETES = "kubernetes";
     private static final List<String> ISSUING = List.of(LIFETIME, DISCOVERY, KUBERNETES);
-
-    private final AuditedActions actions;
-    private final Clock clock;
-
-    public ManagedNamespaceApi(AuditedActions actions, Clock clock) {
-        this.actions = actions;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.post("/api/v1/namespaces", this::create);

@@ -32,17 +32,11 @@ import org.jspecify.annotations.Nullable;
  * accept the same filter and sort parameters as the corresponding pages. Only node lists are paginated, and only if the
  * request has a {@code page} parameter.
  */
-public final class NamespaceApi {
+public record NamespaceApi(Clock clock) {
     // The approximate sizes of an identity, a node and a string in memory, without their text.
     private static final long IDENTITY_BYTES = 700;
     private static final int NODE_BYTES = 200;
     private static final int STRING_BYTES = 32;
-
-    private final Clock clock;
-
-    public NamespaceApi(Clock clock) {
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(

@@ -18,15 +18,7 @@ import java.util.stream.Stream;
  * Serves the routes that clear the leader, reset the bootstrap state, block certificates
  * and dismiss gateways. Each has the path of its confirmation page, and requires a reason as that page does.
  */
-public final class OperationApi {
-
-    private final AuditedActions actions;
-    private final boolean isClustered;
-
-    public OperationApi(AuditedActions actions, boolean isClustered) {
-        this.actions = actions;
-        this.isClustered = isClustered;
-    }
+public record OperationApi(AuditedActions actions, boolean isClustered) {
 
     public void register(RoutesConfig routes) {
         post(routes, "/api/v1/namespaces/{name}/reset", OperationApi::resetBootstrap, "epoch", "force");

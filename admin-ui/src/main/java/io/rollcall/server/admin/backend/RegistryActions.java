@@ -27,35 +27,20 @@ import java.util.function.Predicate;
 /**
  * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
  * forwarded to that gateway instead. Thread-safe.
+ *
+ * @param remote forwards actions for namespaces that another gateway owns
+ * @param noOwnerRetry the retry policy for namespaces that currently have no owner
+ * @param hasNoEnrolledKey tests whether a node is revoked, is forgotten or has an external CA
  */
-public final class RegistryActions {
+public record RegistryActions(
+        Registry registry,
+        ActionHandler remote,
+        NoOwnerRetry noOwnerRetry,
+        Predicate<Caller> hasNoEnrolledKey,
+        Clock clock) {
     private static final int DEADLINE_SECONDS = 10;
     private static final String TIMEOUT_MESSAGE =
             "The registry did not respond in time. The change may still be applied, so check again shortly.";
-
-    private final Registry registry;
-    private final ActionHandler remote;
-    private final NoOwnerRetry noOwnerRetry;
-    private final Predicate<Caller> hasNoEnrolledKey;
-    private final Clock clock;
-
-    /**
-     * @param remote forwards actions for namespaces that another gateway owns
-     * @param noOwnerRetry the retry policy for namespaces that currently have no owner
-     * @param hasNoEnrolledKey tests whether a node is revoked, is forgotten or has an external CA
-     */
-    public RegistryActions(
-            Registry registry,
-            ActionHandler remote,
-            NoOwnerRetry noOwnerRetry,
-            Predicate<Caller> hasNoEnrolledKey,
-            Clock clock) {
-        this.registry = registry;
-        this.remote = remote;
-        this.noOwnerRetry = noOwnerRetry;
-        this.hasNoEnrolledKey = hasNoEnrolledKey;
-        this.clock = clock;
-    }
 
     /** Blocks until the change is durable, for at most {@value #DEADLINE_SECONDS} seconds. */
     public void submit(AdministratorAction.Builder builder) throws ActionRefusedException {

@@ -36,18 +36,8 @@ import java.util.function.Supplier;
  *                          GET ?namespace=&amp;token=   only the token's progress, by the token's id
  * </pre>
  */
-public final class ConnectPage {
+public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
     private static final String TITLE = "Connect a node";
-
-    private final Pages pages;
-    private final AuditedActions actions;
-    private final Clock clock;
-
-    public ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
-        this.pages = pages;
-        this.actions = actions;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get("/connect", this::show);

@@ -17,17 +17,9 @@ import java.util.Optional;
 /**
  * Serves {@code /events}, the event list filtered by query parameters, and {@code /events/{event}}, a single event.
  */
-public final class EventsPage {
+public record EventsPage(Pages pages, Clock clock) {
     private static final int PAGE_SIZE = 100;
     private static final int MAX_PAGE_SIZE = 1_000;
-
-    private final Pages pages;
-    private final Clock clock;
-
-    public EventsPage(Pages pages, Clock clock) {
-        this.pages = pages;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get("/events", ctx -> {

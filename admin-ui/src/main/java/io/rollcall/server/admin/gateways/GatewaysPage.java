@@ -14,14 +14,7 @@ import java.time.Clock;
  * Serves {@code /gateways}, which lists the members of the gateway cluster with their states, namespace counts and
  * replication lag.
  */
-public final class GatewaysPage {
-    private final Pages pages;
-    private final Clock clock;
-
-    public GatewaysPage(Pages pages, Clock clock) {
-        this.pages = pages;
-        this.clock = clock;
-    }
+public record GatewaysPage(Pages pages, Clock clock) {
 
     public void register(RoutesConfig routes) {
         routes.get("/gateways", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));

@@ -11,13 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * Serves the streams of server-sent events that prompt open console pages to refresh. {@code /api/v1/events} covers all
  * namespaces, and {@code /api/v1/namespaces/{name}/events} covers a single namespace.
  */
-public final class EventStreams {
-
-    private final ChangeBroadcaster broadcaster;
-
-    public EventStreams(ChangeBroadcaster broadcaster) {
-        this.broadcaster = broadcaster;
-    }
+public record EventStreams(ChangeBroadcaster broadcaster) {
 
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/events", ctx -> open(ctx, Optional.empty()));

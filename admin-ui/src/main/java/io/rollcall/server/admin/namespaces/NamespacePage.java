@@ -24,16 +24,8 @@ import java.util.List;
  * Serves {@code /namespaces/{name}}, which shows a namespace's leader, node counts, issues, cluster diagram, latest
  * changes, quotas, charts and filtered node list.
  */
-public final class NamespacePage {
+public record NamespacePage(Pages pages, Clock clock) {
     private static final int MAX_CHANGES = 5;
-
-    private final Pages pages;
-    private final Clock clock;
-
-    public NamespacePage(Pages pages, Clock clock) {
-        this.pages = pages;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}", ctx -> {

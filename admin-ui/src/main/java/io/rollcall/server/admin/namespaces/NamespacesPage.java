@@ -14,13 +14,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
 
 /** Serves {@code /namespaces}, the namespace list, filtered, sorted and paginated by query parameters. */
-public final class NamespacesPage {
-
-    private final Pages pages;
-
-    public NamespacesPage(Pages pages) {
-        this.pages = pages;
-    }
+public record NamespacesPage(Pages pages) {
 
     public void register(RoutesConfig routes) {
         routes.get("/namespaces", ctx -> {

@@ -21,18 +21,8 @@ import java.util.Optional;
  * Serves {@code /namespaces/{name}/nodes/{id}}, which shows a node's details. The page also exists for a failed node,
  * and for a node whose registration was refused.
  */
-public final class NodePage {
+public record NodePage(Pages pages, boolean isClustered, Clock clock) {
     private static final int MAX_EVENTS = 12;
-
-    private final Pages pages;
-    private final boolean isClustered;
-    private final Clock clock;
-
-    public NodePage(Pages pages, boolean isClustered, Clock clock) {
-        this.pages = pages;
-        this.isClustered = isClustered;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}/nodes/{id}", ctx -> {

@@ -23,15 +23,7 @@ import java.util.TreeMap;
  * Serves {@code /}, which shows issues, totals, the fleet map (a grid with one cell per node) and the leaders of the
  * last hour.
  */
-public final class OverviewPage {
-
-    private final Pages pages;
-    private final Clock clock;
-
-    public OverviewPage(Pages pages, Clock clock) {
-        this.pages = pages;
-        this.clock = clock;
-    }
+public record OverviewPage(Pages pages, Clock clock) {
 
     public void register(RoutesConfig routes) {
         routes.get("/", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));

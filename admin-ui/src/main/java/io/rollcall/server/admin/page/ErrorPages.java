@@ -13,15 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns errors into an error page or a JSON response. Stack traces are logged and never sent to the browser. */
-public final class ErrorPages {
+public record ErrorPages(Pages pages) {
 
     private static final Logger log = LoggerFactory.getLogger(ErrorPages.class);
-
-    private final Pages pages;
-
-    public ErrorPages(Pages pages) {
-        this.pages = pages;
-    }
 
     public void register(RoutesConfig routes) {
         routes.exception(

@@ -11,14 +11,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Parses a request's query parameters. An invalid value causes a 400 response that names the parameter. */
-public final class Parameters {
+public record Parameters(Context request) {
     private static final int MAX_LENGTH = 200;
-
-    private final Context request;
-
-    public Parameters(Context request) {
-        this.request = request;
-    }
 
     /** Returns the parameter without surrounding whitespace, or an empty string if it is absent. */
     public String text(String name) {

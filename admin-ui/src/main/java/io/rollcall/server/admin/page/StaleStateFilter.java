@@ -18,21 +18,11 @@ import java.util.List;
  * <p>If the gateway is also behind, it may have missed the removal of an account or an API token (I2). This filter
  * therefore runs before authentication and responds with 503. Only assets and monitoring endpoints stay available.
  */
-public final class StaleStateFilter {
+public record StaleStateFilter(Freshness freshness, Pages pages, List<MonitoringEndpoint> monitoring) {
     private static final String RETRY_SECONDS = "5";
     private static final String BEHIND_MESSAGE =
             "This gateway has lost contact with etcd, and another gateway has newer data. Use the console of another"
                     + " gateway, or restore this gateway's connection to etcd.";
-
-    private final Freshness freshness;
-    private final Pages pages;
-    private final List<MonitoringEndpoint> monitoring;
-
-    public StaleStateFilter(Freshness freshness, Pages pages, List<MonitoringEndpoint> monitoring) {
-        this.freshness = freshness;
-        this.pages = pages;
-        this.monitoring = monitoring;
-    }
 
     public void register(RoutesConfig routes) {
         routes.before(this::check);

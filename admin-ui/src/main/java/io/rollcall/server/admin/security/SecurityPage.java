@@ -15,17 +15,9 @@ import java.util.List;
 /**
  * Serves {@code /security}, which shows certificate expiry, blocked certificates, refused callers and file reloads.
  */
-public final class SecurityPage {
+public record SecurityPage(Pages pages, Clock clock) {
     private static final int MAX_RELOADS = 10;
     private static final int MAX_REFUSALS = 1_000;
-
-    private final Pages pages;
-    private final Clock clock;
-
-    public SecurityPage(Pages pages, Clock clock) {
-        this.pages = pages;
-        this.clock = clock;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get("/security", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));

@@ -33,8 +33,14 @@ import org.slf4j.LoggerFactory;
  * <p>The cost of a query does not depend on the size of the log, or on the records of namespaces that the user may not
  * see (I1). An index finds the newest records by namespace and category. The other filters are applied to a limited
  * number of records in each category, so a flood of refusals cannot hide changes.
+ *
+ * @param deletedUntil returns the time until which a name belonged to a deleted namespace
  */
-public final class AuditEvents {
+public record AuditEvents(
+        Audit audit,
+        ReplicatedEvents replicated,
+        Function<NamespaceName, Optional<Instant>> deletedUntil,
+        MachineNames names) {
     private static final Logger log = LoggerFactory.getLogger(AuditEvents.class);
 
     /** The number of records in each category that a search by node, reason or text examines. */
@@ -43,23 +49,6 @@ public final class AuditEvents {
     private static final int MAX_LISTED = 10_000;
     private static final int MAX_SCANNED_BYTES = 8 << 20;
     private static final int BATCH_SIZE = 256;
-
-    private final Audit audit;
-    private final ReplicatedEvents replicated;
-    private final Function<NamespaceName, Optional<Instant>> deletedUntil;
-    private final MachineNames names;
-
-    /** @param deletedUntil returns the time until which a name belonged to a deleted namespace */
-    public AuditEvents(
-            Audit audit,
-            ReplicatedEvents replicated,
-            Function<NamespaceName, Optional<Instant>> deletedUntil,
-            MachineNames names) {
-        this.names = names;
-        this.deletedUntil = deletedUntil;
-        this.replicated = replicated;
-        this.audit = audit;
-    }
 
     /** Returns the latest matching events, newest first. */
     public EventPage find(EventQuery query) {
