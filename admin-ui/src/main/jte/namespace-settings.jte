@@ -32,14 +32,14 @@
             <summary>Kubernetes rule</summary>
             <div class="form">
                 <p class="small">The pods of one StatefulSet enroll with their service account token, and need no secret. Anyone who can start pods under that account can take any of the node IDs. For no rule, leave all fields empty.</p>
-                @template.part.field(name = "pod_namespace", label = "Kubernetes namespace", value = fields.podNamespace())
-                @template.part.field(name = "service_account", label = "Service account", value = fields.serviceAccount())
-                @template.part.field(name = "stateful_set", label = "StatefulSet", value = fields.statefulSet())
-                @template.part.field(name = "node_ids", label = "Node IDs", value = fields.nodeIds(), hint = "A range, such as 0-7. A pod gets the first ID plus its ordinal.")
-                @template.part.field(name = "issuer", label = "Token issuer", value = fields.issuer(), hint = "Leave this and the next two fields empty if the pods run in the gateway's Kubernetes cluster.")
-                @template.part.field(name = "jwks", label = "JWKS URL", value = fields.jwks())
+                @template.part.field(name = "pod_namespace", label = "Kubernetes namespace", value = fields.rule().namespace())
+                @template.part.field(name = "service_account", label = "Service account", value = fields.rule().serviceAccount())
+                @template.part.field(name = "stateful_set", label = "StatefulSet", value = fields.rule().statefulSet())
+                @template.part.field(name = "node_ids", label = "Node IDs", value = fields.rule().nodeIds(), hint = "A range, such as 0-7. A pod gets the first ID plus its ordinal.")
+                @template.part.field(name = "issuer", label = "Token issuer", value = fields.rule().issuer(), hint = "Leave this and the next two fields empty if the pods run in the gateway's Kubernetes cluster.")
+                @template.part.field(name = "jwks", label = "JWKS URL", value = fields.rule().jwks())
                 <label for="jwks_ca">JWKS CA</label>
-                <textarea class="mono" id="jwks_ca" name="jwks_ca" rows="3" spellcheck="false" aria-describedby="jwks_ca-hint">${fields.jwksCa()}</textarea>
+                <textarea class="mono" id="jwks_ca" name="jwks_ca" rows="3" spellcheck="false" aria-describedby="jwks_ca-hint">${fields.rule().jwksCa()}</textarea>
                 <span class="small" id="jwks_ca-hint">The PEM certificates that verify the JWKS URL. If empty, the JVM's trust store is used.</span>
             </div>
         </details>

@@ -18,6 +18,7 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -50,18 +51,12 @@ public final class AccountApi {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get(
-                ACCOUNTS,
-                forManagers(ctx ->
-                        ctx.json(new Users(accounts.all().stream().map(User::of).toList()))));
+        routes.get(ACCOUNTS, forManagers(this::listAccounts));
         routes.post(ACCOUNTS, forManagers(this::addAccount));
         routes.put(ACCOUNTS + "/{user}/access", forManagers(this::changeAccess));
         routes.post(ACCOUNTS + "/{user}/password", forManagers(this::resetPassword));
         routes.delete(ACCOUNTS + "/{user}", forManagers(this::removeAccount));
-        routes.get(
-                TOKENS,
-                forManagers(ctx ->
-                        ctx.json(new Tokens(tokens.all().stream().map(Token::of).toList()))));
+        routes.get(TOKENS, forManagers(this::listTokens));
         routes.post(TOKENS, forManagers(this::createToken));
         routes.delete(TOKENS + "/{token}", forManagers(this::removeToken));
     }
@@ -71,6 +66,10 @@ public final class AccountApi {
             actions.requireAccountManager(ctx);
             handler.handle(ctx);
         };
+    }
+
+    private void listAccounts(Context ctx) {
+        ctx.json(Map.of("accounts", accounts.all().stream().map(User::of).toList()));
     }
 
     private void addAccount(Context ctx) {
@@ -96,6 +95,10 @@ public final class AccountApi {
         JsonBody.requireEmpty(ctx);
         accountOperations.remove(ctx, account(ctx));
         ctx.status(HttpStatus.NO_CONTENT);
+    }
+
+    private void listTokens(Context ctx) {
+        ctx.json(Map.of("tokens", tokens.all().stream().map(Token::of).toList()));
     }
 
     private void createToken(Context ctx) throws ActionRefusedException {
@@ -134,10 +137,6 @@ public final class AccountApi {
                 ? RoleBindings.everywhere(role)
                 : body.validated(NAMESPACES, () -> RoleBindings.in(namespaces, role));
     }
-
-    record Users(List<User> accounts) {}
-
-    record Tokens(List<Token> tokens) {}
 
     /** @param mustChangePassword whether the user still has to replace a one-time password */
     record User(String user, Roles access, boolean mustChangePassword) {

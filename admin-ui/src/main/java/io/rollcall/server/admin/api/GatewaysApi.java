@@ -3,8 +3,6 @@ package io.rollcall.server.admin.api;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.view.GatewayMemberView;
 import io.rollcall.server.admin.viewer.Viewer;
-import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /api/v1/gateways}, which lists the members of the gateway cluster. */
 public final class GatewaysApi {
@@ -12,38 +10,21 @@ public final class GatewaysApi {
         routes.get(
                 "/api/v1/gateways",
                 ctx -> ctx.json(Viewer.of(ctx).facade().reports().gatewayCluster().gateways().stream()
-                        .map(Gateway::of)
+                        .map(GatewaysApi::json)
                         .toList()));
     }
 
-    /**
-     * @param state {@code running}, {@code stopped} or {@code lost}
-     * @param ownedNamespaces how many of the user's namespaces the gateway owns
-     * @param lag the replication lag; null unless the gateway is running and the user has access to all namespaces
-     */
-    record Gateway(
-            String id,
-            String state,
-            String nodeAddress,
-            String consoleUrl,
-            String version,
-            Instant startedAt,
-            int ownedNamespaces,
-            boolean isSelf,
-            @Nullable Long lag,
-            Instant reportedAt) {
-        static Gateway of(GatewayMemberView member) {
-            return new Gateway(
-                    member.id(),
-                    member.state().label(),
-                    member.nodeAddress(),
-                    member.consoleUrl(),
-                    member.version(),
-                    member.startedAt(),
-                    member.ownedNamespaces().size(),
-                    member.isSelf(),
-                    member.lag().isEmpty() ? null : member.lag().getAsLong(),
-                    member.reportedAt());
-        }
+    private static JsonObject json(GatewayMemberView member) {
+        return new JsonObject()
+                .put("id", member.id())
+                .put("state", member.state().label())
+                .put("node_address", member.nodeAddress())
+                .put("console_url", member.consoleUrl())
+                .put("version", member.version())
+                .put("started_at", member.startedAt())
+                .put("owned_namespaces", member.ownedNamespaces().size())
+                .put("is_self", member.isSelf())
+                .put("lag", member.lag().isEmpty() ? null : member.lag().getAsLong())
+                .put("reported_at", member.reportedAt());
     }
 }

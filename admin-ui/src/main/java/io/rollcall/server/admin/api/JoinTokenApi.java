@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.api;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
@@ -14,12 +13,11 @@ import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.NodeIdRange;
-import io.rollcall.server.tenant.state.Revocation;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /api/v1/namespaces/{name}/join-tokens}. Only the response that creates a token contains its secret. */
 public record JoinTokenApi(AuditedActions actions, Clock clock) {
@@ -36,10 +34,11 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
     }
 
     private void list(Context ctx) {
-        List<JoinTokenRecord> tokens = tokens(ctx);
+        String namespace = ManagedNamespaceApi.requested(ctx).name();
+        List<JoinTokenRecord> tokens = Viewer.of(ctx).facade().enrollment().joinTokens(namespace);
         Instant now = clock.instant();
         JsonLists.respond(
-                ctx, new Tokens(List.of()), tokens, token -> Token.of(token, now), TOKEN_BYTES * tokens.size());
+                ctx, Map.of("join_tokens", List.of()), tokens, token -> json(token, now), TOKEN_BYTES * tokens.size());
     }
 
     private void create(Context ctx) throws ActionRefusedException {
@@ -48,7 +47,8 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
         String namespace = ManagedNamespaceApi.requested(ctx).name();
         CreatedToken created = actions.perform(ctx, EnrollmentOperations.createJoinToken(namespace, options), "");
         ctx.status(HttpStatus.CREATED)
-                .json(new Created(created.token().format(), Token.of(created.stored(), clock.instant())));
+                .json(json(created.stored(), clock.instant())
+                        .put("token", created.token().format()));
     }
 
     private static JoinTokenOptions options(JsonBody body) {
@@ -80,53 +80,20 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
         ctx.status(HttpStatus.NO_CONTENT);
     }
 
-    private static List<JoinTokenRecord> tokens(Context ctx) {
-        return Viewer.of(ctx)
-                .facade()
-                .enrollment()
-                .joinTokens(ManagedNamespaceApi.requested(ctx).name());
-    }
-
-    record Tokens(List<Token> joinTokens) {}
-
-    record Created(String token, @JsonUnwrapped Token stored) {
-        /** Omits the secret, so that it cannot end up in a log. */
-        @Override
-        public String toString() {
-            return "Created[" + stored.id() + "]";
-        }
-    }
-
-    record Token(
-            String id,
-            String state,
-            @Nullable String identity,
-            @Nullable String nodeIds,
-            boolean ephemeral,
-            String description,
-            int uses,
-            int maxUses,
-            @Nullable String lastEnrolled,
-            String createdBy,
-            Instant createdAt,
-            Instant expiresAt,
-            @Nullable Revocation revocation) {
-
-        static Token of(JoinTokenRecord token, Instant now) {
-            return new Token(
-                    token.id(),
-                    token.state(now).label(),
-                    Objects.toString(token.options().identity(), null),
-                    Objects.toString(token.options().nodeIds(), null),
-                    token.options().ephemeral(),
-                    token.options().description(),
-                    token.uses(),
-                    token.options().maxUses(),
-                    Objects.toString(token.lastEnrolled(), null),
-                    token.createdBy(),
-                    token.createdAt(),
-                    token.expiresAt(),
-                    token.revocation());
-        }
+    private static JsonObject json(JoinTokenRecord token, Instant now) {
+        return new JsonObject()
+                .put("id", token.id())
+                .put("state", token.state(now).label())
+                .put("identity", Objects.toString(token.options().identity(), null))
+                .put("node_ids", Objects.toString(token.options().nodeIds(), null))
+                .put("ephemeral", token.options().ephemeral())
+                .put("description", token.options().description())
+                .put("uses", token.uses())
+                .put("max_uses", token.options().maxUses())
+                .put("last_enrolled", Objects.toString(token.lastEnrolled(), null))
+                .put("created_by", token.createdBy())
+                .put("created_at", token.createdAt())
+                .put("expires_at", token.expiresAt())
+                .put("revocation", token.revocation());
     }
 }

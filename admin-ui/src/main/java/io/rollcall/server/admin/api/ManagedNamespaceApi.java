@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.api;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.Streams;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
@@ -45,8 +44,6 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
     }
 
-    record Created(@JsonUnwrapped ManagedNamespaceJson namespace, boolean changed) {}
-
     private void create(Context ctx) throws ActionRefusedException {
         JsonBody body = body(ctx, "name");
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
@@ -61,8 +58,8 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
             actions.perform(ctx, creation, "");
             ctx.status(HttpStatus.CREATED);
         }
-        ctx.json(new Created(
-                ManagedNamespaceJson.of(Viewer.of(ctx).managedNamespace(name), facade, clock.instant()), isNew));
+        ctx.json(NamespaceJson.managed(Viewer.of(ctx).managedNamespace(name), facade, clock.instant())
+                .put("changed", isNew));
     }
 
     private void configure(Context ctx) throws ActionRefusedException {
@@ -115,7 +112,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
     }
 
     private void respond(Context ctx, ManagedNamespace namespace) {
-        ctx.json(ManagedNamespaceJson.of(namespace, Viewer.of(ctx).facade().enrollment(), clock.instant()));
+        ctx.json(NamespaceJson.managed(namespace, Viewer.of(ctx).facade().enrollment(), clock.instant()));
     }
 
     /** Returns {@code base} with the settings that the body contains. */
@@ -140,8 +137,8 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
 
     private static boolean isCertificateOnly(String credentials) {
         return switch (credentials) {
-            case ManagedNamespaceJson.BOTH -> false;
-            case ManagedNamespaceJson.CERTIFICATE -> true;
+            case NamespaceJson.BOTH -> false;
+            case NamespaceJson.CERTIFICATE -> true;
             default -> throw new IllegalArgumentException("invalid value (expected: both or certificate)");
         };
     }

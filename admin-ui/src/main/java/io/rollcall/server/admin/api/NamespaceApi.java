@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.api;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -16,7 +15,8 @@ import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
-import io.rollcall.server.admin.view.XdsReport;
+import io.rollcall.server.admin.view.QuotaReport;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -25,7 +25,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Serves {@code /api/v1/namespaces} and each namespace's details, nodes and history. Durations are in seconds. Lists
@@ -39,35 +39,14 @@ public record NamespaceApi(Clock clock) {
     private static final int STRING_BYTES = 32;
 
     public void register(RoutesConfig routes) {
-        routes.get(
-                "/api/v1/namespaces",
-                ctx -> ctx.json(new Namespaces(
-                        NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME)
-                                .select(Viewer.of(ctx).facade().namespaces())
-                                .stream()
-                                .map(summary -> NamespaceJson.of(summary, enrollment(ctx)))
-                                .toList(),
-                        Viewer.of(ctx).facade().enrollment().unserved().stream()
-                                .map(Unserved::of)
-                                .toList())));
-        routes.get("/api/v1/namespaces/{name}", ctx -> {
-            NamespaceDetail detail = requestedNamespace(ctx);
-            ctx.json(new Namespace(
-                    NamespaceJson.of(detail.summary(), enrollment(ctx)),
-                    seconds(detail.heartbeatInterval()),
-                    seconds(detail.nodeTimeout()),
-                    NamespaceJson.settings(detail.summary().name(), enrollment(ctx)),
-                    Viewer.of(ctx).facade().reports().xds(detail.summary().name()),
-                    enrollment(ctx)
-                            .namespace(detail.summary().name())
-                            .map(managed -> ManagedNamespaceJson.of(managed, enrollment(ctx), clock.instant()))
-                            .orElse(null)));
-        });
+        routes.get("/api/v1/namespaces", NamespaceApi::list);
+        routes.get("/api/v1/namespaces/{name}", this::show);
+        routes.get("/api/v1/namespaces/{name}/quotas", NamespaceApi::quotas);
         routes.get("/api/v1/namespaces/{name}/history", ctx -> {
             OverviewFacade overview = Viewer.of(ctx).facade().overview();
             ctx.json(overview.history(ctx.pathParam("name"))
-                    .map(history ->
-                            HistoryJson.of(history, overview.gatewayHistory().interval()))
+                    .map(history -> NamespaceJson.history(
+                            history, overview.gatewayHistory().interval()))
                     .orElseThrow(() -> new NotFoundResponse("No history found for this namespace.")));
         });
         routes.get("/api/v1/namespaces/{name}/nodes", ctx -> {
@@ -91,6 +70,50 @@ public record NamespaceApi(Clock clock) {
             StreamedBody.respond(ctx, NodeCsv.lines(nodes), rowBytes(nodes));
         });
         routes.get("/api/v1/namespaces/{name}/targets", NamespaceApi::targets);
+    }
+
+    private static void list(Context ctx) {
+        AdminFacade facade = Viewer.of(ctx).facade();
+        NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME);
+        List<JsonObject> served = query.select(facade.namespaces()).stream()
+                .map(summary -> NamespaceJson.summary(summary, facade.enrollment()))
+                .toList();
+        List<Unserved> unserved =
+                facade.enrollment().unserved().stream().map(Unserved::of).toList();
+        ctx.json(new Namespaces(served, unserved));
+    }
+
+    private void show(Context ctx) {
+        NamespaceDetail detail = requestedNamespace(ctx);
+        String name = detail.summary().name();
+        AdminFacade facade = Viewer.of(ctx).facade();
+        EnrollmentFacade enrollment = facade.enrollment();
+        Optional<JsonObject> managed =
+                enrollment.namespace(name).map(found -> NamespaceJson.managed(found, enrollment, clock.instant()));
+        ctx.json(NamespaceJson.summary(detail.summary(), enrollment)
+                .put("heartbeat_interval", seconds(detail.heartbeatInterval()))
+                .put("node_timeout", seconds(detail.nodeTimeout()))
+                .put("settings", NamespaceJson.settings(name, enrollment))
+                .put("xds", facade.reports().xds(name))
+                .put("enrollment", managed));
+    }
+
+    private static void quotas(Context ctx) {
+        String name = ctx.pathParam("name");
+        List<QuotaReport> quotas = Viewer.of(ctx).facade().reports().quotas(name);
+        if (quotas.isEmpty()) {
+            throw Viewer.noSuchNamespace();
+        }
+        ctx.json(new JsonObject()
+                .put("namespace", name)
+                .put("quotas", quotas.stream().map(NamespaceApi::quota).toList()));
+    }
+
+    private static JsonObject quota(QuotaReport usage) {
+        return new JsonObject()
+                .put("quota", usage.setting())
+                .put("used", usage.used().isPresent() ? usage.used().getAsLong() : null)
+                .put("value", usage.limit());
     }
 
     /**
@@ -156,29 +179,17 @@ public record NamespaceApi(Clock clock) {
         return Viewer.of(ctx).namespace(ctx.pathParam("name"));
     }
 
-    private static EnrollmentFacade enrollment(Context ctx) {
-        return Viewer.of(ctx).facade().enrollment();
-    }
-
     private static double seconds(Duration duration) {
         return duration.toMillis() / 1_000.0;
     }
 
-    record Namespaces(List<NamespaceJson> namespaces, List<Unserved> unserved) {}
+    record Namespaces(List<JsonObject> namespaces, List<Unserved> unserved) {}
 
     record Unserved(String name, String cause, int nodes) {
         static Unserved of(NamespaceDeleter.Unserved stored) {
             return new Unserved(stored.name().value(), Parameters.enumValue(stored.cause()), stored.nodes());
         }
     }
-
-    record Namespace(
-            @JsonUnwrapped NamespaceJson namespace,
-            double heartbeatInterval,
-            double nodeTimeout,
-            Map<String, String> settings,
-            XdsReport xds,
-            @Nullable ManagedNamespaceJson enrollment) {}
 
     /** @param matched the total number of nodes that match the filter, before pagination */
     record Nodes(String namespace, long revision, int matched, List<?> nodes) {}

@@ -1,49 +1,55 @@
 package io.rollcall.server.admin.api;
 
+import io.rollcall.join.JoinToken;
+import io.rollcall.server.admin.actions.KubernetesRuleFields;
 import io.rollcall.server.admin.page.Parameters;
-import io.rollcall.server.admin.view.Issue;
-import io.rollcall.server.admin.view.LeaderView;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.Samples;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
+import io.rollcall.server.tenant.state.Authority;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON summary of a namespace, which omits the node list. */
-record NamespaceJson(
-        String name,
-        boolean managed,
-        boolean imported,
-        long revision,
-        long epoch,
-        String bootstrap,
-        String bootstrapPolicy,
-        long term,
-        @Nullable LeaderView leader,
-        Counts nodes,
-        List<Issue> issues) {
+/** Converts a namespace to JSON. Durations are in seconds. */
+final class NamespaceJson {
+    static final String BOTH = "both";
+    static final String CERTIFICATE = "certificate";
 
-    static NamespaceJson of(NamespaceSummary namespace, EnrollmentFacade enrollment) {
-        return new NamespaceJson(
-                namespace.name(),
-                enrollment.namespace(namespace.name()).isPresent(),
-                enrollment
-                        .record(namespace.name())
-                        .filter(record -> record.source() == NamespaceRecord.Source.FILE)
-                        .isPresent(),
-                namespace.revision(),
-                namespace.epoch(),
-                Parameters.enumValue(namespace.bootstrap()),
-                namespace.bootstrapPolicy(),
-                namespace.term(),
-                namespace.leader().orElse(null),
-                new Counts(namespace.nodes(), namespace.active(), namespace.suspected(), namespace.failed()),
-                namespace.issues());
+    private NamespaceJson() {}
+
+    static JsonObject summary(NamespaceSummary namespace, EnrollmentFacade enrollment) {
+        boolean isImported = enrollment
+                .record(namespace.name())
+                .filter(record -> record.source() == NamespaceRecord.Source.FILE)
+                .isPresent();
+        Counts nodes = new Counts(namespace.nodes(), namespace.active(), namespace.suspected(), namespace.failed());
+        return new JsonObject()
+                .put("name", namespace.name())
+                .put("managed", enrollment.namespace(namespace.name()).isPresent())
+                .put("imported", isImported)
+                .put("revision", namespace.revision())
+                .put("epoch", namespace.epoch())
+                .put("bootstrap", Parameters.enumValue(namespace.bootstrap()))
+                .put("bootstrap_policy", namespace.bootstrapPolicy())
+                .put("term", namespace.term())
+                .put("leader", namespace.leader())
+                .put("nodes", nodes)
+                .put("issues", namespace.issues());
     }
 
     /** Returns the values in effect in configuration syntax, by the names of their fields. */
@@ -56,6 +62,77 @@ record NamespaceJson(
         Map<String, String> fields = new LinkedHashMap<>();
         Setting.ofNamespaces().forEach(setting -> fields.put(setting.field(), all.text(setting)));
         return fields;
+    }
+
+    /** Describes a managed namespace, without its encrypted keys. */
+    static JsonObject managed(ManagedNamespace namespace, EnrollmentFacade enrollment, Instant now) {
+        IssuanceRules settings = namespace.settings();
+        KubernetesRule rule = settings.kubernetes();
+        List<EnrolledIdentity> identities = enrollment.identities(namespace.name());
+        List<JsonObject> cas = namespace.trusted(now).stream()
+                .map(ca -> authority(ca, namespace.signing(now)))
+                .toList();
+        long enrolled = identities.stream()
+                .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED)
+                .count();
+        long outdated = identities.stream()
+                .filter(enrollment.outdated(namespace.name(), now))
+                .count();
+        return new JsonObject()
+                .put("name", namespace.name())
+                .put("created_by", namespace.createdBy())
+                .put("created_at", namespace.createdAt())
+                .put("credential_lifetime", settings.credentialLifetime().toSeconds())
+                .put("discovery_credentials", settings.certificateOnlyDiscovery() ? CERTIFICATE : BOTH)
+                .put("settings", settings(namespace.name(), enrollment))
+                .put("kubernetes", rule == null ? null : KubernetesRuleFields.of(rule))
+                .put(
+                        "kubernetes_join_token",
+                        enrollment.kubernetesJoinToken(namespace.name()).map(JoinToken::format))
+                .put("cas", cas)
+                .put("identities", enrolled)
+                .put("outdated_identities", outdated);
+    }
+
+    private static JsonObject authority(Authority ca, Authority signing) {
+        String notSigning = ca.generation() < signing.generation() ? "retiring" : "pending";
+        return new JsonObject()
+                .put("generation", ca.generation())
+                .put("state", ca.equals(signing) ? "signing" : notSigning)
+                .put("certificate", ca.certificate())
+                .put("signs_from", ca.signsFrom())
+                .put("retires_at", ca.retiresAt());
+    }
+
+    static JsonObject history(NamespaceHistory history, Duration interval) {
+        return new JsonObject()
+                .put("interval", interval.toMillis() / 1_000.0)
+                .put("sampled_at", history.sampledAt())
+                .put(
+                        "leaders",
+                        history.leaders().stream().map(NamespaceJson::leader).toList())
+                .put("heartbeats", history.heartbeats().stream().toArray())
+                .put("heartbeat_age", seconds(history.heartbeatAgeMillis()))
+                .put("active", history.active().stream().toArray())
+                .put("suspected", history.suspected().stream().toArray())
+                .put("failed", history.failed().stream().toArray())
+                .put("joined", history.joined().stream().toArray())
+                .put("left", history.left().stream().toArray());
+    }
+
+    private static List<@Nullable Double> seconds(Samples millis) {
+        List<@Nullable Double> seconds = new ArrayList<>();
+        for (int i = 0; i < millis.size(); i++) {
+            seconds.add(millis.get(i) < 0 ? null : millis.get(i) / 1_000.0);
+        }
+        return seconds;
+    }
+
+    private static JsonObject leader(LeaderSpan span) {
+        return new JsonObject()
+                .put("since", span.since())
+                .put("node_id", span.node().isPresent() ? span.node().getAsInt() : null)
+                .put("term", span.term());
     }
 
     record Counts(int total, int active, int suspected, int failed) {}

@@ -1,13 +1,17 @@
 package io.rollcall.server.admin.api;
 
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
 import io.rollcall.server.access.auth.ConnectionInfo;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.admin.actions.NodeAction;
 import io.rollcall.server.admin.actions.NodeActions;
+import io.rollcall.server.admin.connect.JoinStep;
 import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReport;
@@ -17,13 +21,10 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.Revocation;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Serves the JSON equivalent of a node's page, and the routes that remove and revoke nodes. */
 public record NodeApi(NodeActions actions) {
@@ -33,12 +34,12 @@ public record NodeApi(NodeActions actions) {
             String namespace = ctx.pathParam("name");
             AdminFacade facade = Viewer.of(ctx).facade();
             int id = NodePage.id(ctx);
-            Map<String, @Nullable Object> json =
-                    json(facade.row(namespace, IdentityName.node(id)).orElseThrow(NodePage::noSuchNode));
+            JsonObject json = json(facade.row(namespace, IdentityName.node(id)).orElseThrow(NodePage::noSuchNode));
             json.put("namespace", namespace);
             facade.reports().node(namespace, id).ifPresent(report -> addDetails(json, report));
             ctx.json(json);
         });
+        routes.get("/api/v1/namespaces/{name}/nodes/{id}/joining", NodeApi::joining);
         for (NodeAction action : NodeAction.values()) {
             routes.post("/api/v1" + action.route(), ctx -> {
                 JsonBody body = JsonBody.of(ctx, "nodes", JsonBody.REASON);
@@ -49,20 +50,20 @@ public record NodeApi(NodeActions actions) {
         }
     }
 
-    static Map<String, @Nullable Object> json(NodeRow row) {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    static JsonObject json(NodeRow row) {
+        JsonObject json = new JsonObject();
         json.put("identity", row.identity().toString());
-        json.put("name", row.name().orElse(null));
+        json.put("name", row.name());
         row.identity().nodeId().ifPresent(id -> json.put("node_id", id));
         json.put("status", row.status());
         row.registration().ifPresent(node -> addRegistration(json, node));
-        json.put("enrollment", row.enrollment().map(Enrolled::of).orElse(null));
-        json.put("certificate_expires_at", row.certificateExpiry().orElse(null));
+        json.put("enrollment", row.enrollment().map(NodeApi::enrollment));
+        json.put("certificate_expires_at", row.certificateExpiry());
         return json;
     }
 
     /** Adds the fields of a node, with the names of the proto message {@code NodeInfo}. */
-    private static void addRegistration(Map<String, @Nullable Object> json, NodeView node) {
+    private static void addRegistration(JsonObject json, NodeView node) {
         json.put("ip_address", node.details().host());
         json.put("port", node.details().port());
         json.put("capabilities", node.details().capabilities());
@@ -74,88 +75,82 @@ public record NodeApi(NodeActions actions) {
         json.put("bootstrap_node", node.bootstrapNode());
         json.put("heartbeat_age", node.heartbeatAge().toMillis() / 1_000.0);
         json.put("revision", node.entry().revision());
-        json.put("leader_claim", node.claim().orElse(null));
-        json.put("likely_cause", node.likelyCause().map(LikelyCause::code).orElse(null));
+        json.put("leader_claim", node.claim());
+        json.put("likely_cause", node.likelyCause().map(LikelyCause::code));
         json.put("ready", node.readiness().ready());
         json.put("joining", node.readiness().joining());
         json.put("leader_ineligible", !node.readiness().leaderEligible());
-        json.put("waiting", node.readiness().waiting().map(Waiting::of).orElse(null));
+        json.put("waiting", node.readiness().waiting().map(NodeApi::waiting));
     }
 
-    private static void addDetails(Map<String, @Nullable Object> json, NodeReport report) {
+    private static void addDetails(JsonObject json, NodeReport report) {
         addRegistration(json, report.node());
         json.put("status_since", report.node().entry().statusSince());
         json.put("epoch", report.node().entry().epoch());
         json.put("incarnation", report.incarnationText()); // JavaScript numbers cannot hold 64-bit integers.
         json.put(
-                "connections", report.connections().stream().map(Connection::of).toList());
+                "connections",
+                report.connections().stream().map(NodeApi::connection).toList());
         json.put("heartbeats", report.heartbeats());
     }
 
-    record Enrolled(
-            String state,
-            boolean ephemeral,
-            String keyFingerprint,
-            @Nullable String joinTokenId,
-            @Nullable String pod,
-            Instant enrolledAt,
-            Instant renewedAt,
-            int caGeneration,
-            boolean outdated,
-            @Nullable Revocation revocation) {
-
-        static Enrolled of(IdentityRow row) {
-            EnrolledIdentity identity = row.identity();
-            EnrolledIdentity.Pod pod = identity.pod();
-            return new Enrolled(
-                    row.state().label(),
-                    identity.ephemeral(),
-                    identity.key(),
-                    identity.joinToken(),
-                    pod == null ? null : pod.name(),
-                    identity.enrolledAt(),
-                    identity.renewedAt(),
-                    identity.authority(),
-                    row.isOutdated(),
-                    identity.revocation());
-        }
+    private static JsonObject enrollment(IdentityRow row) {
+        EnrolledIdentity identity = row.identity();
+        EnrolledIdentity.Pod pod = identity.pod();
+        return new JsonObject()
+                .put("state", row.state().label())
+                .put("ephemeral", identity.ephemeral())
+                .put("key_fingerprint", identity.key())
+                .put("join_token_id", identity.joinToken())
+                .put("pod", pod == null ? null : pod.name())
+                .put("enrolled_at", identity.enrolledAt())
+                .put("renewed_at", identity.renewedAt())
+                .put("ca_generation", identity.authority())
+                .put("outdated", row.isOutdated())
+                .put("revocation", identity.revocation());
     }
 
-    record Waiting(String reason, String summary, String advice) {
-        static Waiting of(NodeReadiness.Wait wait) {
-            return new Waiting(Parameters.enumValue(wait.reason()), wait.label(), wait.advice());
-        }
+    private static JsonObject waiting(NodeReadiness.Wait wait) {
+        return new JsonObject()
+                .put("reason", Parameters.enumValue(wait.reason()))
+                .put("summary", wait.label())
+                .put("advice", wait.advice());
     }
 
-    record Connection(
-            String from, Certificate certificate, @Nullable Token token) {
-        static Connection of(ConnectionInfo connection) {
-            CertificateInfo certificate = connection.certificate();
-            return new Connection(
-                    connection.address(),
-                    new Certificate(
-                            connection.spiffeId(),
-                            certificate.subject(),
-                            certificate.issuer(),
-                            certificate.serial(),
-                            certificate.fingerprint(),
-                            certificate.notBefore(),
-                            certificate.notAfter()),
-                    connection
-                            .token()
-                            .map(token -> new Token(token.id(), token.validUntil()))
-                            .orElse(null));
-        }
+    private static JsonObject connection(ConnectionInfo connection) {
+        CertificateInfo certificate = connection.certificate();
+        JsonObject presented = new JsonObject()
+                .put("spiffe_id", connection.spiffeId())
+                .put("subject", certificate.subject())
+                .put("issuer", certificate.issuer())
+                .put("serial", certificate.serial())
+                .put("fingerprint", certificate.fingerprint())
+                .put("valid_from", certificate.notBefore())
+                .put("expires_at", certificate.notAfter());
+        return new JsonObject()
+                .put("from", connection.address())
+                .put("certificate", presented)
+                .put("token", connection.token().map(token -> new Token(token.id(), token.validUntil())));
     }
 
-    record Certificate(
-            String spiffeId,
-            String subject,
-            String issuer,
-            String serial,
-            String fingerprint,
-            Instant validFrom,
-            Instant expiresAt) {}
+    /** Reports how far a node, which need not be registered, has progressed from connecting to its first heartbeat. */
+    private static void joining(Context ctx) {
+        Viewer viewer = Viewer.of(ctx);
+        String namespace = viewer.summary(ctx.pathParam("name")).name();
+        Diagnosis diagnosis = viewer.facade().reports().diagnosis(namespace, NodePage.id(ctx));
+        List<JsonObject> steps =
+                JoinStep.of(diagnosis).stream().map(NodeApi::step).toList();
+        ctx.json(new JsonObject().put("connected", diagnosis.isWorking()).put("steps", steps));
+    }
+
+    private static JsonObject step(JoinStep step) {
+        return new JsonObject()
+                .put("name", step.name())
+                .put("state", step.state())
+                .put("detail", step.problem().map(Problem::summary).orElse(""))
+                .put("remedy", step.problem().map(Problem::remedy).orElse(""))
+                .put("refusal", step.problem().flatMap(Problem::refusal));
+    }
 
     record Token(String id, Instant expiresAt) {}
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Builds the meta labels of a node, which Prometheus can use for relabeling:
@@ -25,6 +26,7 @@ import java.util.Map;
  */
 final class TargetLabels {
     private static final String PREFIX = "__meta_rollcall_";
+    private static final Pattern INVALID_IN_LABEL = Pattern.compile("[^a-zA-Z0-9_]");
 
     private TargetLabels() {}
 
@@ -61,15 +63,6 @@ final class TargetLabels {
      * mechanisms do.
      */
     private static String sanitize(String name) {
-        StringBuilder sanitized = new StringBuilder(name.length());
-        name.codePoints().forEach(character -> sanitized.append(isLabelCharacter(character) ? (char) character : '_'));
-        return sanitized.toString();
-    }
-
-    private static boolean isLabelCharacter(int character) {
-        return (character >= 'a' && character <= 'z')
-                || (character >= 'A' && character <= 'Z')
-                || (character >= '0' && character <= '9')
-                || character == '_';
+        return INVALID_IN_LABEL.matcher(name).replaceAll("_");
     }
 }
