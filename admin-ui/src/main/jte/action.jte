@@ -4,7 +4,7 @@
 <div class="page">
 <section class="card narrow action">
     <h1>${form.question()}</h1>
-    @if(!form.refusal().isEmpty())<p class="refusal" role="alert">${form.refusal()}</p>@endif
+    @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif
     <ul>@for(var consequence : form.consequences())<li>${consequence}</li>@endfor</ul>
     <form class="form" method="post">
         <input type="hidden" name="csrf" value="${model.csrf()}">
@@ -15,7 +15,7 @@
         <span class="small" id="${field.name()}-hint">${field.hint()}</span>
         @endfor
         <label for="reason">Reason (saved in the audit log@if(model.concernsNamespace()) and visible to the namespace's users@endif)</label>
-        <input id="reason" name="reason" value="${form.reason()}" maxlength="200" required autocomplete="off">
+        <input id="reason" name="reason" value="${model.reason()}" maxlength="200" required autocomplete="off">
         @if(!form.confirmation().isEmpty())<label class="confirm"><input type="checkbox" name="confirmed" value="yes" required> ${form.confirmation()}</label>@endif
         <button class="button primary danger" type="submit">${form.button()}</button>
     </form>

@@ -72,7 +72,6 @@ import io.rollcall.server.admin.signin.ConsoleCallers;
 import io.rollcall.server.admin.signin.ConsoleOrigin;
 import io.rollcall.server.admin.signin.FailFastStore;
 import io.rollcall.server.admin.signin.OidcSignInPage;
-import io.rollcall.server.admin.signin.PasswordPage;
 import io.rollcall.server.admin.signin.Sessions;
 import io.rollcall.server.admin.signin.SignInPage;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -236,7 +235,6 @@ public final class AdminConsole implements AutoCloseable {
             provider.map(oidc ->
                             new OidcSignInPage(oidc, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
-            new PasswordPage(accounts, sessions, pages, actions).register(config.routes);
             new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
             new AccountsPage(accounts, tokens, pages, actions, clock).register(config.routes);
             new TokensPage(tokens, pages, actions, clock).register(config.routes);
@@ -297,20 +295,18 @@ public final class AdminConsole implements AutoCloseable {
             server.start();
             resets.scheduleWithFixedDelay(reset::poll, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
-            closeAfterFailure(e);
-            throw HttpsServer.cannotListen(
-                    "the console", settings.get(Setting.HOST), settings.get(Setting.CONSOLE_PORT), "--console-port", e);
+            try (this) {
+                throw HttpsServer.cannotListen(
+                        "the console",
+                        settings.get(Setting.HOST),
+                        settings.get(Setting.CONSOLE_PORT),
+                        "--console-port",
+                        e);
+            }
         } catch (Error e) {
-            closeAfterFailure(e);
-            throw e;
-        }
-    }
-
-    private void closeAfterFailure(Throwable failure) {
-        try {
-            close();
-        } catch (RuntimeException e) {
-            failure.addSuppressed(e);
+            try (this) {
+                throw e;
+            }
         }
     }
 

@@ -158,8 +158,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 actions,
                 views,
                 diagnoses,
-                new NamespaceAttention(
-                        nodes.sweeper()::massFailure, registry.storeHealth(), base.alarms(), diagnoses, views, clock),
+                new NamespaceAttention(nodes.sweeper()::massFailure, registry.storeHealth(), base.alarms(), diagnoses),
                 new QuotaUsage(
                         tenants.quotas(),
                         tenants.enrollment().collector(),

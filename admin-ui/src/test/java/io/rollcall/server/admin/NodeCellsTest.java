@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.admin.view.NodeCells.Cell;
 import io.rollcall.server.registry.NodeStatus;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NodeCellsTest {
@@ -24,25 +25,24 @@ class NodeCellsTest {
 
     @Test
     void emptyCells_areNeverCreated() {
-        assertThat(new NodeCells.Builder(1, 0).build().size()).isZero();
-        assertThatThrownBy(() -> new NodeCells.Builder(0, 5)).hasMessage("nodes per cell: 0 (expected: 1 or more)");
+        assertThat(NodeCells.of(Stream.empty(), 1).size()).isZero();
+        assertThatThrownBy(() -> cells(0)).hasMessage("nodes per cell: 0 (expected: 1 or more)");
     }
 
     private static NodeCells cells(int nodesPerCell) {
-        return new NodeCells.Builder(nodesPerCell, 5)
-                .add(1, NodeStatus.ACTIVE, false)
-                .add(2, NodeStatus.ACTIVE, true)
-                .add(3, NodeStatus.FAILED, false)
-                .add(9, NodeStatus.SUSPECTED, false)
-                .add(10, NodeStatus.ACTIVE, false)
-                .build();
+        return NodeCells.of(
+                Stream.of(
+                        new Cell(1, NodeStatus.ACTIVE, false),
+                        new Cell(2, NodeStatus.ACTIVE, true),
+                        new Cell(3, NodeStatus.FAILED, false),
+                        new Cell(9, NodeStatus.SUSPECTED, false),
+                        new Cell(10, NodeStatus.ACTIVE, false)),
+                nodesPerCell);
     }
 
     private static List<String> describe(NodeCells cells) {
-        List<String> descriptions = new ArrayList<>();
-        for (int i = 0; i < cells.size(); i++) {
-            descriptions.add(cells.firstId(i) + " " + cells.state(i) + (cells.hasLeader(i) ? " leader" : ""));
-        }
-        return descriptions;
+        return cells.cells().stream()
+                .map(cell -> cell.firstId() + " " + cell.state() + (cell.hasLeader() ? " leader" : ""))
+                .toList();
     }
 }

@@ -1,9 +1,8 @@
 package io.rollcall.server.admin.accounts;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.stream.Collectors;
 
 /**
  * Generates and checks the one-time passwords used for a first sign-in. Each has 24 characters (139 random bits) and
@@ -24,11 +23,8 @@ final class OneTimePassword {
 
     static String generate(SecureRandom random) {
         return random.ints(LENGTH, 0, ALPHABET.length())
-                .collect(
-                        StringBuilder::new,
-                        (builder, index) -> builder.append(ALPHABET.charAt(index)),
-                        StringBuilder::append)
-                .toString();
+                .mapToObj(index -> String.valueOf(ALPHABET.charAt(index)))
+                .collect(Collectors.joining());
     }
 
     static String hash(String password) {
@@ -41,7 +37,6 @@ final class OneTimePassword {
     }
 
     static boolean matches(String password, String hash) {
-        return MessageDigest.isEqual(
-                hash(password).getBytes(StandardCharsets.US_ASCII), hash.getBytes(StandardCharsets.US_ASCII));
+        return Secrets.isEqual(hash(password), hash);
     }
 }

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /** Requests a new password for the console's first administrator from outside the gateway's process. */
 public final class PasswordReset {
-    public static final String USER = ResetRequest.USER;
-    public static final Duration PASSWORD_LIFETIME = ResetRequest.PASSWORD_LIFETIME;
+    public static final String USER = FirstAdministrator.USER;
+    public static final Duration PASSWORD_LIFETIME = OneTimePassword.LIFETIME;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 

@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -21,11 +20,6 @@ import java.util.Optional;
  * </pre>
  */
 public final class ResetRequest {
-    /** The account that is reset. */
-    public static final String USER = FirstAdministrator.USER;
-
-    /** How long the password can be used after the gateway has applied the request. */
-    public static final Duration PASSWORD_LIFETIME = OneTimePassword.LIFETIME;
 
     private final Path requestFile;
     private final Path failureFile;

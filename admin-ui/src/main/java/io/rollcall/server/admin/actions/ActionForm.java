@@ -12,8 +12,6 @@ import java.util.List;
  * @param button the label of the submit button
  * @param returnPath the path to which the user returns after submitting or canceling
  * @param version identifies the state that the form describes; the form is refused if that state has changed
- * @param reason the text to prefill in the reason field when the form is shown again after a refused submission
- * @param refusal the error message for a refused submission, or empty if the form is shown for the first time
  */
 public record ActionForm(
         String question,
@@ -22,9 +20,7 @@ public record ActionForm(
         String confirmation,
         String button,
         String returnPath,
-        String version,
-        String reason,
-        String refusal) {
+        String version) {
 
     /**
      * An input field.
@@ -37,33 +33,18 @@ public record ActionForm(
 
     /** Creates a form whose only input is the user's reason for the action. */
     ActionForm(String question, List<String> consequences, String button, String returnPath) {
-        this(question, consequences, List.of(), "", button, returnPath, "", "", "");
+        this(question, consequences, List.of(), "", button, returnPath, "");
     }
 
     ActionForm withFields(Field... extraFields) {
-        return new ActionForm(
-                question,
-                consequences,
-                List.of(extraFields),
-                confirmation,
-                button,
-                returnPath,
-                version,
-                reason,
-                refusal);
+        return new ActionForm(question, consequences, List.of(extraFields), confirmation, button, returnPath, version);
     }
 
     ActionForm withConfirmation(String label) {
-        return new ActionForm(question, consequences, fields, label, button, returnPath, version, reason, refusal);
+        return new ActionForm(question, consequences, fields, label, button, returnPath, version);
     }
 
     ActionForm withVersion(String current) {
-        return new ActionForm(
-                question, consequences, fields, confirmation, button, returnPath, current, reason, refusal);
-    }
-
-    ActionForm withRefusal(String enteredReason, String message) {
-        return new ActionForm(
-                question, consequences, fields, confirmation, button, returnPath, version, enteredReason, message);
+        return new ActionForm(question, consequences, fields, confirmation, button, returnPath, current);
     }
 }

@@ -5,5 +5,7 @@ package io.rollcall.server.admin.actions;
  *
  * @param csrf the session's CSRF token
  * @param concernsNamespace whether the action is recorded in a namespace's events, where tenants can read the reason
+ * @param reason the text to prefill in the reason field when the form is shown again after a refused submission
+ * @param refusal the error message for a refused submission, or empty if the form is shown for the first time
  */
-public record ActionModel(ActionForm form, String csrf, boolean concernsNamespace) {}
+public record ActionModel(ActionForm form, String csrf, boolean concernsNamespace, String reason, String refusal) {}

@@ -20,12 +20,21 @@ import java.util.Optional;
 public record ActionPage(Pages pages, AuditedActions actions) {
 
     void show(Context ctx, ActionForm form) {
+        show(ctx, form, "", "");
+    }
+
+    private void show(Context ctx, ActionForm form, String reason, String refusal) {
         String namespace = ctx.pathParamMap().get("name");
         boolean concernsNamespace = !ctx.path().startsWith("/gateways/");
         String section = concernsNamespace ? "security" : "gateways";
         String active = namespace == null ? section : "ns:" + namespace;
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        pages.renderStatic(ctx, form.button(), active, "action.jte", new ActionModel(form, csrf, concernsNamespace));
+        pages.renderStatic(
+                ctx,
+                form.button(),
+                active,
+                "action.jte",
+                new ActionModel(form, csrf, concernsNamespace, reason, refusal));
     }
 
     /** Responds with 403, and records the refusal, unless the user has the operation's role. */
@@ -52,22 +61,19 @@ public record ActionPage(Pages pages, AuditedActions actions) {
             return;
         }
         if (FormVersion.isStale(ctx, form.version())) {
-            ctx.status(HttpStatus.CONFLICT);
-            show(ctx, form.withRefusal(reason, WriteConflictException.MESSAGE));
+            show(ctx.status(HttpStatus.CONFLICT), form, reason, WriteConflictException.MESSAGE);
             return;
         }
         try {
             change.apply(reason);
             ctx.redirect(form.returnPath(), HttpStatus.SEE_OTHER);
         } catch (ActionRefusedException e) {
-            ctx.status(HttpStatus.CONFLICT);
-            show(ctx, form.withRefusal(reason, String.valueOf(e.getMessage())));
+            show(ctx.status(HttpStatus.CONFLICT), form, reason, String.valueOf(e.getMessage()));
         }
     }
 
     /** Shows the form again with a validation error. */
     void refuse(Context ctx, ActionForm form, String message) {
-        ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-        show(ctx, form.withRefusal(Parameters.formValue(ctx, "reason"), message));
+        show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), form, Parameters.formValue(ctx, "reason"), message);
     }
 }

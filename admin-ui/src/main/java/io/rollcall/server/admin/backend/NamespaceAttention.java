@@ -15,7 +15,6 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.liveness.MassFailure;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +37,6 @@ public final class NamespaceAttention {
     private final Alarms alarms;
     private final Diagnoses diagnoses;
     private final NodeViews views;
-    private final Clock clock;
     /**
      * The cached result for each namespace state. Keys are weak and compared by identity, so an entry is dropped when
      * its state is garbage collected.
@@ -54,15 +52,12 @@ public final class NamespaceAttention {
             Function<NamespaceName, Optional<MassFailure>> massFailure,
             StoreHealth store,
             Alarms alarms,
-            Diagnoses diagnoses,
-            NodeViews views,
-            Clock clock) {
+            Diagnoses diagnoses) {
         this.massFailure = massFailure;
         this.store = store;
         this.alarms = alarms;
         this.diagnoses = diagnoses;
-        this.views = views;
-        this.clock = clock;
+        this.views = diagnoses.views();
     }
 
     /**
@@ -86,7 +81,7 @@ public final class NamespaceAttention {
         CachedResult cached = cache.getIfPresent(state);
         boolean hasUnresponsiveNodes =
                 state.failed() + state.suspected() > 0 || current.massFailure().isPresent();
-        Instant now = clock.instant();
+        Instant now = views.clock().instant();
         if (cached == null || !cached.inputs().equals(current) || now.isAfter(cached.expiresAt())) {
             Optional<Issue> stalledJoin = views.readiness(name, state, now).stalledJoin();
             List<Issue> issues = new ArrayList<>(AttentionRules.of(

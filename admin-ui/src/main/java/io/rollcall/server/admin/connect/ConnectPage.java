@@ -131,13 +131,9 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
     }
 
     private static View view(Viewer viewer, String title, ApiEquivalent api, String template, Object model) {
-        return new View(
-                title,
-                "connect",
-                "/api/v1/events",
-                View.revision(viewer.facade().namespaces()),
-                api,
-                List.of(new Part("connect-heading", "connect/heading.jte", title), new Part("page", template, model)));
+        Part heading = new Part("connect-heading", "connect/heading.jte", title);
+        return View.ofAll(
+                viewer.facade().namespaces(), title, "connect", api, heading, new Part("page", template, model));
     }
 
     private static ApiEquivalent tokenApi(String namespace) {

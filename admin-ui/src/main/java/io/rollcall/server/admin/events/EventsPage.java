@@ -38,14 +38,8 @@ public record EventsPage(Pages pages, Clock clock) {
     private View listView(AdminFacade facade, EventQuery query) {
         EventsModel model = new EventsModel(
                 query, facade.reports().events(query), facade.reports().auditHead(), false);
-        return new View(
-                "Events",
-                "events",
-                "/api/v1/events",
-                View.revision(facade.namespaces()),
-                new ApiEquivalent("/api/v1/audit" + model.queryString()),
-                "events.jte",
-                model);
+        ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
+        return View.ofAll(facade.namespaces(), "Events", "events", api, new Part("page", "events.jte", model));
     }
 
     private static View tabView(Viewer viewer, String name, EventQuery filter) {
@@ -59,13 +53,7 @@ public record EventsPage(Pages pages, Clock clock) {
     private View detailView(AdminFacade facade, GatewayEvent event) {
         EventModel model = new EventModel(event, clock.instant());
 
-        return new View(
-                "Event",
-                "events",
-                "/api/v1/events",
-                View.revision(facade.namespaces()),
-                new ApiEquivalent("/api/v1/audit/" + event.id()),
-                "event.jte",
-                model);
+        ApiEquivalent api = new ApiEquivalent("/api/v1/audit/" + event.id());
+        return View.ofAll(facade.namespaces(), "Event", "events", api, new Part("page", "event.jte", model));
     }
 }

@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.fleet;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.admin.view.NodeCells.Cell;
 import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.registry.NodeStatus;
 import java.util.LinkedHashMap;
@@ -67,27 +67,29 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
 
     private static List<Group> encode(Map<NamespaceSummary, NodeCells> cells, boolean withIds) {
         return cells.entrySet().stream()
-                .map(entry ->
-                        new Group(entry.getKey().name(), entry.getKey().nodes(), encode(entry.getValue(), withIds)))
+                .map(entry -> new Group(
+                        entry.getKey().name(),
+                        entry.getKey().nodes(),
+                        encode(entry.getValue().cells(), withIds)))
                 .toList();
     }
 
-    private static String encode(NodeCells cells, boolean withIds) {
+    private static String encode(List<Cell> cells, boolean withIds) {
         StringBuilder text = new StringBuilder();
         int id = -1;
         int run = 0;
         for (int i = 0; i < cells.size(); i++) {
-            int skipped = withIds ? cells.firstId(i) - id - 1 : 0;
+            int skipped = withIds ? cells.get(i).firstId() - id - 1 : 0;
             if (skipped > 0) {
                 text.append('+').append(skipped);
             }
-            id = cells.firstId(i);
+            id = cells.get(i).firstId();
             run++;
             boolean isLast = i + 1 == cells.size()
-                    || letter(cells, i + 1) != letter(cells, i)
-                    || (withIds && cells.firstId(i + 1) != id + 1);
+                    || letter(cells.get(i + 1)) != letter(cells.get(i))
+                    || (withIds && cells.get(i + 1).firstId() != id + 1);
             if (isLast) {
-                text.append(letter(cells, i));
+                text.append(letter(cells.get(i)));
                 if (run > 1) {
                     text.append(run);
                 }
@@ -97,9 +99,9 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
         return text.toString();
     }
 
-    private static char letter(NodeCells cells, int cell) {
-        char letter = letter(cells.state(cell));
-        return cells.hasLeader(cell) ? Character.toUpperCase(letter) : letter;
+    private static char letter(Cell cell) {
+        char letter = letter(cell.state());
+        return cell.hasLeader() ? Character.toUpperCase(letter) : letter;
     }
 
     private static char letter(NodeStatus state) {
@@ -111,10 +113,6 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
     }
 
     public String json() {
-        try {
-            return JSON.writeValueAsString(this);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the fleet map", e);
-        }
+        return JSON.valueToTree(this).toString();
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.gateways;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
@@ -23,15 +24,8 @@ public record GatewaysPage(Pages pages, Clock clock) {
     private View view(Viewer viewer) {
         AdminFacade facade = viewer.facade();
         boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        long revision = View.revision(facade.namespaces());
         GatewaysModel model = new GatewaysModel(facade.reports().gatewayCluster(), canDismiss, clock.instant());
-        return new View(
-                "Gateways",
-                "gateways",
-                "/api/v1/events",
-                revision,
-                new ApiEquivalent("/api/v1/gateways"),
-                "gateways.jte",
-                model);
+        ApiEquivalent api = new ApiEquivalent("/api/v1/gateways");
+        return View.ofAll(facade.namespaces(), "Gateways", "gateways", api, new Part("page", "gateways.jte", model));
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.live;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 
@@ -26,11 +25,7 @@ final class SseEvents {
     }
 
     private static String format(String name, Object data) {
-        try {
-            return "event: " + name + "\ndata: " + JSON.writeValueAsString(data) + "\n\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("failed to serialize a server-sent event", e);
-        }
+        return "event: " + name + "\ndata: " + JSON.valueToTree(data) + "\n\n";
     }
 
     private record RevisionData(long revision) {}

@@ -29,17 +29,17 @@ public record NamespacesPage(Pages pages) {
         UnservedModel unserved = new UnservedModel(facade.enrollment().unserved(), mayManage);
         List<NamespaceSummary> all = facade.namespaces();
         NamespacesModel model = NamespacesModel.of(query, all, facade.enrollment());
-        return new View(
+        ApiEquivalent api =
+                new ApiEquivalent("/api/v1/namespaces" + query.onPage(1).queryString());
+        return View.ofAll(
+                all,
                 "Namespaces",
                 "namespaces",
-                "/api/v1/events",
-                View.revision(all),
-                new ApiEquivalent("/api/v1/namespaces" + query.onPage(1).queryString()),
-                List.of(
-                        // The filter form is separate from the list and the form's HTML never changes, so a refresh
-                        // does not replace the form or discard what the user has typed.
-                        new Part("namespaces-filter", "namespaces/filter.jte", new NamespacesHeading(query, mayManage)),
-                        new Part("namespaces-list", "namespaces/list.jte", model),
-                        new Part("namespaces-unserved", "namespaces/unserved.jte", unserved)));
+                api,
+                // The filter form is separate from the list and the form's HTML never changes, so a refresh
+                // does not replace the form or discard what the user has typed.
+                new Part("namespaces-filter", "namespaces/filter.jte", new NamespacesHeading(query, mayManage)),
+                new Part("namespaces-list", "namespaces/list.jte", model),
+                new Part("namespaces-unserved", "namespaces/unserved.jte", unserved));
     }
 }

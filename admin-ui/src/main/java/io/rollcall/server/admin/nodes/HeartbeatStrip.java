@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.nodes;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.admin.view.Heartbeats;
 import io.rollcall.server.admin.view.NodeReport;
 import java.time.Duration;
@@ -49,7 +50,7 @@ public record HeartbeatStrip(
 
     static HeartbeatStrip of(NodeReport node, Instant now) {
         Heartbeats heartbeats = node.heartbeats();
-        Duration past = max(node.heartbeatInterval().multipliedBy(INTERVALS), node.nodeTimeout());
+        Duration past = Comparators.max(node.heartbeatInterval().multipliedBy(INTERVALS), node.nodeTimeout());
         Instant lastSeen = now.minus(node.node().heartbeatAge());
         Instant from = now.minus(past);
         Line line = new Line(from, past.plus(node.nodeTimeout()));
@@ -77,10 +78,6 @@ public record HeartbeatStrip(
 
     private static boolean isLate(Instant previous, Instant time, Duration interval) {
         return Duration.between(previous, time).toMillis() > interval.toMillis() * LATE_FACTOR;
-    }
-
-    private static Duration max(Duration a, Duration b) {
-        return a.compareTo(b) > 0 ? a : b;
     }
 
     private record Line(Instant from, Duration length) {

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.nodes;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.NodeRow;
@@ -85,10 +84,6 @@ public final class NodeCsv {
     }
 
     private static String json(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize strings as JSON", e);
-        }
+        return JSON.valueToTree(value).toString();
     }
 }

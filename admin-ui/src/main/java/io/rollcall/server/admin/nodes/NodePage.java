@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
@@ -77,7 +78,6 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
                 "/api/v1/namespaces/" + namespace + "/events",
                 report.map(NodeReport::namespaceRevision).orElse(0L),
                 model.api(),
-                "node.jte",
-                model);
+                List.of(new Part("page", "node.jte", model)));
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The issues on the overview page, sorted by severity ("problem" before "warning"). Within each severity, gateway-wide
@@ -26,6 +27,10 @@ public record Alerts(Instant now, List<Group> groups, int total) {
 
     /** @param namespaces the affected namespaces, largest first; empty for an issue of the gateway itself */
     public record Alert(Issue issue, List<NamespaceSummary> namespaces) {
+        private Explanation explanation() {
+            return new Explanation(issue.severity(), issue.consequence(), issue.remedy());
+        }
+
         private int nodes() {
             return namespaces.stream().mapToInt(NamespaceSummary::nodes).sum();
         }
@@ -41,9 +46,9 @@ public record Alerts(Instant now, List<Group> groups, int total) {
     }
 
     /** A group of issues with the same severity, consequence and remedy. */
-    public record Group(Severity severity, String consequence, String remedy, List<Alert> alerts) {}
+    public record Group(Explanation explanation, List<Alert> alerts) {}
 
-    private record Explanation(Severity severity, String consequence, String remedy) {}
+    public record Explanation(Severity severity, String consequence, String remedy) {}
 
     static Alerts of(GatewayView gateway, List<NamespaceSummary> namespaces, Instant now) {
         List<Alert> alerts = new ArrayList<>();
@@ -53,24 +58,12 @@ public record Alerts(Instant now, List<Group> groups, int total) {
                 .thenComparing(alert -> !alert.namespaces().isEmpty())
                 .thenComparing(comparing(Alert::nodes).reversed())
                 .thenComparing(alert -> alert.issue().since()));
-        Map<Explanation, List<Alert>> groups = new LinkedHashMap<>();
-        alerts.stream().limit(MAX_ALERTS).forEach(alert -> groups.computeIfAbsent(
-                        new Explanation(
-                                alert.issue().severity(),
-                                alert.issue().consequence(),
-                                alert.issue().remedy()),
-                        unused -> new ArrayList<>())
-                .add(alert));
-        return new Alerts(
-                now,
-                groups.entrySet().stream()
-                        .map(group -> new Group(
-                                group.getKey().severity(),
-                                group.getKey().consequence(),
-                                group.getKey().remedy(),
-                                group.getValue()))
-                        .toList(),
-                alerts.size());
+        List<Group> groups = new ArrayList<>();
+        alerts.stream()
+                .limit(MAX_ALERTS)
+                .collect(Collectors.groupingBy(Alert::explanation, LinkedHashMap::new, Collectors.toList()))
+                .forEach((explanation, similar) -> groups.add(new Group(explanation, similar)));
+        return new Alerts(now, groups, alerts.size());
     }
 
     /**

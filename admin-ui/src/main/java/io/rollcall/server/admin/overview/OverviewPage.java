@@ -44,29 +44,22 @@ public record OverviewPage(Pages pages, Clock clock) {
                 viewer.access().canViewAll(),
                 facade.certificateExpiry(),
                 now);
-        return new View(
+        ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces");
+        return View.ofAll(
+                namespaces,
                 "Overview",
                 "overview",
-                "/api/v1/events",
-                View.revision(namespaces),
-                new ApiEquivalent("/api/v1/namespaces"),
-                List.of(
-                        new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
-                        new Part("overview-totals", "overview/totals.jte", totals),
-                        new Part(
-                                "overview-next",
-                                "overview/next.jte",
-                                GettingStarted.of(viewer, namespaces, gateway.address())),
-                        // A refresh never replaces the container of the node grid. A refresh replaces only the data in
-                        // the "overview-cells" element, which fleet.js then draws into the container.
-                        new Part("overview-map", "overview/map.jte", !isEmpty),
-                        new Part(
-                                "overview-cells",
-                                "fleet/cells.jte",
-                                FleetMap.of(sortedBySeverity(namespaces), overview)),
-                        new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, now)),
-                        new Part(
-                                "overview-foot", "overview/foot.jte", new Footer(gateway, overview.gatewayHistory()))));
+                api,
+                new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
+                new Part("overview-totals", "overview/totals.jte", totals),
+                new Part(
+                        "overview-next", "overview/next.jte", GettingStarted.of(viewer, namespaces, gateway.address())),
+                // A refresh never replaces the container of the node grid. A refresh replaces only the data in
+                // the "overview-cells" element, which fleet.js then draws into the container.
+                new Part("overview-map", "overview/map.jte", !isEmpty),
+                new Part("overview-cells", "fleet/cells.jte", FleetMap.of(sortedBySeverity(namespaces), overview)),
+                new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, now)),
+                new Part("overview-foot", "overview/foot.jte", new Footer(gateway, overview.gatewayHistory())));
     }
 
     private static List<NamespaceSummary> sortedBySeverity(List<NamespaceSummary> namespaces) {

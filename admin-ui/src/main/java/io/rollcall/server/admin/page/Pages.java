@@ -11,7 +11,6 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -26,7 +25,7 @@ public final class Pages {
             null, ContentType.Html, Pages.class.getClassLoader(), "io.rollcall.server.admin.jte");
     private final Assets assets;
     private final Freshness freshness;
-    private final List<Navigation.Entry> navigation;
+    private final boolean isClustered;
     private final RefreshHandler refreshes;
 
     /**
@@ -36,7 +35,7 @@ public final class Pages {
     public Pages(Assets assets, Freshness freshness, boolean isClustered, ToLongFunction<RoleBindings> tick) {
         this.assets = assets;
         this.freshness = freshness;
-        this.navigation = Navigation.entries(isClustered);
+        this.isClustered = isClustered;
         this.refreshes = new RefreshHandler(tick);
     }
 
@@ -92,9 +91,8 @@ public final class Pages {
     /** Renders a page without the navigation bar, for users who are not signed in. */
     public void renderPlain(Context ctx, String title, String template, Object model) {
         Content content = output -> templates.render(template, model, output);
-        ctx.html(render(
-                "plain.jte",
-                Map.of("title", title, "assets", assets, "banner", banner().content(), "content", content)));
+        Content banner = banner().content();
+        ctx.html(render("plain.jte", Map.of("title", title, "assets", assets, "banner", banner, "content", content)));
     }
 
     void renderError(Context ctx, ErrorReport report) {
@@ -136,7 +134,7 @@ public final class Pages {
     }
 
     private RenderedPart navigation(AdminFacade facade, String active) {
-        return render(new Part("nav", "part/nav.jte", NavigationModel.of(navigation, active, facade.namespaces())));
+        return render(new Part("nav", "part/nav.jte", NavigationModel.of(isClustered, active, facade.namespaces())));
     }
 
     /** A gateway that is behind shows only an error page, which needs no banner. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.page;
 
+import com.google.common.primitives.Ints;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.rollcall.text.Durations;
@@ -74,15 +75,11 @@ public record Parameters(Context request) {
         if (value.isEmpty()) {
             return defaultValue;
         }
-        try {
-            int number = Integer.parseInt(value);
-            if (number >= min && number <= max) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
+        Integer number = Ints.tryParse(value);
+        if (number == null || number < min || number > max) {
             throw invalid(name, value, min + ".." + max);
         }
-        throw invalid(name, value, min + ".." + max);
+        return number;
     }
 
     private static BadRequestResponse invalid(String name, String value, String expected) {

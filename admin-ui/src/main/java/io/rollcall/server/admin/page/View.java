@@ -1,14 +1,13 @@
 package io.rollcall.server.admin.page;
 
 import io.rollcall.server.admin.view.NamespaceSummary;
-import java.util.Collection;
 import java.util.List;
 
 /**
  * A page that refreshes automatically.
  *
  * @param title the title of the browser tab
- * @param active the page's key in the {@link Navigation}, such as {@code overview}, or {@code ns:} followed by a
+ * @param active the page's key in the navigation bar, such as {@code overview}, or {@code ns:} followed by a
  *     namespace name
  * @param events the path of the event stream that triggers refreshes
  * @param revision the revision that the page shows
@@ -20,23 +19,13 @@ public record View(String title, String active, String events, long revision, Ap
         parts = List.copyOf(parts);
     }
 
-    /** Creates a page whose content is a single section. */
-    public View(
-            String title,
-            String active,
-            String events,
-            long revision,
-            ApiEquivalent api,
-            String template,
-            Object model) {
-        this(title, active, events, revision, api, List.of(new Part("page", template, model)));
-    }
-
     /**
-     * Returns the revision number for a page that shows all namespaces. The number is the sum of the namespaces'
-     * revisions, so it increases whenever any namespace changes.
+     * Creates a page that refreshes when any of the namespaces changes. Its revision is the sum of their revisions.
      */
-    public static long revision(Collection<NamespaceSummary> all) {
-        return all.stream().mapToLong(NamespaceSummary::revision).sum();
+    public static View ofAll(
+            List<NamespaceSummary> namespaces, String title, String active, ApiEquivalent api, Part... parts) {
+        long revision =
+                namespaces.stream().mapToLong(NamespaceSummary::revision).sum();
+        return new View(title, active, "/api/v1/events", revision, api, List.of(parts));
     }
 }

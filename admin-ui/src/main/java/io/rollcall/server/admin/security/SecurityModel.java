@@ -2,16 +2,18 @@ package io.rollcall.server.admin.security;
 
 import io.rollcall.server.admin.events.EventsModel;
 import io.rollcall.server.admin.view.CertificateValidity;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
-import io.rollcall.server.admin.view.RefusalCount;
+import io.rollcall.server.admin.viewer.ReportsFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The model of the Security page.
@@ -33,32 +35,25 @@ public record SecurityModel(
         Instant now) {
     static final int MAX_BARS = 40;
     private static final int MAX_CALLERS = 4;
+    private static final int MAX_RELOADS = 10;
+    private static final int MAX_REFUSALS = 1_000;
 
-    /**
-     * @param credentials the certificates, ordered by expiry time
-     * @param refusals the refusal events, newest first
-     */
-    static SecurityModel of(
-            List<CertificateValidity> credentials,
-            List<CertificateBlock> blocks,
-            RoleBindings access,
-            List<GatewayEvent> reloads,
-            List<RefusalCount> reasons,
-            List<GatewayEvent> refusals,
-            Instant now) {
-        List<CertificateValidity> first = credentials.subList(0, Math.min(MAX_BARS, credentials.size()));
-        return new SecurityModel(
-                ValidityChart.of(first, now),
-                credentials.size(),
-                blocks,
-                access,
-                reloads,
-                reasons.stream()
-                        .map(reason -> new RefusedCallers(
-                                reason, latest(refusals.stream().filter(event -> event.reason()
-                                        .equals(reason.reason())))))
-                        .toList(),
-                now);
+    static SecurityModel of(Viewer viewer, Instant now) {
+        ReportsFacade reports = viewer.facade().reports();
+        List<CertificateValidity> credentials = reports.credentials();
+        ValidityChart validity =
+                ValidityChart.of(credentials.stream().limit(MAX_BARS).toList(), now);
+        List<CertificateBlock> blocks = viewer.facade().admission().blocks();
+        List<GatewayEvent> reloads = newest(reports, EventKind.CONFIGURATION, MAX_RELOADS);
+        List<GatewayEvent> refusals = newest(reports, EventKind.REFUSAL, MAX_REFUSALS);
+        List<RefusedCallers> refused = reports.refusals().stream()
+                .map(reason -> new RefusedCallers(reason, latestByCaller(refusals, reason.reason())))
+                .toList();
+        return new SecurityModel(validity, credentials.size(), blocks, viewer.access(), reloads, refused, now);
+    }
+
+    private static List<GatewayEvent> newest(ReportsFacade reports, EventKind kind, int limit) {
+        return reports.events(EventQuery.newest(limit).ofKind(kind)).events();
     }
 
     /** Returns whether the signed-in user may block certificates in at least one namespace. */
@@ -82,9 +77,11 @@ public record SecurityModel(
                                 && blocked.member().equals(EventsModel.caller(refused)));
     }
 
-    private static List<GatewayEvent> latest(Stream<GatewayEvent> refusals) {
+    private static List<GatewayEvent> latestByCaller(List<GatewayEvent> refusals, String reason) {
         Map<String, GatewayEvent> byCaller = new LinkedHashMap<>();
-        refusals.forEach(event -> byCaller.putIfAbsent(event.caller() + " " + host(event.address()), event));
+        refusals.stream()
+                .filter(event -> event.reason().equals(reason))
+                .forEach(event -> byCaller.putIfAbsent(event.caller() + " " + host(event.address()), event));
         return byCaller.values().stream().limit(MAX_CALLERS).toList();
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.security;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.admin.view.CertificateValidity;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,8 +28,8 @@ public record ValidityChart(List<Bar> bars, long today, Duration ahead) {
     static ValidityChart of(List<CertificateValidity> certificates, Instant now) {
         Duration ahead = certificates.stream()
                 .map(certificate -> Duration.between(now, certificate.expiresAt()))
-                .reduce(MIN_HORIZON, ValidityChart::max);
-        Duration horizon = ahead.compareTo(MAX_HORIZON) > 0 ? MAX_HORIZON : ahead;
+                .reduce(MIN_HORIZON, Comparators::max);
+        Duration horizon = Comparators.min(ahead, MAX_HORIZON);
         List<Bar> bars = new ArrayList<>();
         for (CertificateValidity certificate : certificates) {
             Duration remaining = Duration.between(now, certificate.expiresAt());
@@ -58,12 +59,7 @@ public record ValidityChart(List<Bar> bars, long today, Duration ahead) {
         }
         Duration third = Duration.between(certificate.validFrom(), certificate.expiresAt())
                 .dividedBy(3);
-        Duration warningPeriod =
-                third.compareTo(MAX_WARNING_PERIOD) < 0 ? max(third, MIN_WARNING_PERIOD) : MAX_WARNING_PERIOD;
+        Duration warningPeriod = Comparators.min(Comparators.max(third, MIN_WARNING_PERIOD), MAX_WARNING_PERIOD);
         return remaining.compareTo(warningPeriod) < 0 ? "expiring" : "valid";
-    }
-
-    private static Duration max(Duration a, Duration b) {
-        return a.compareTo(b) > 0 ? a : b;
     }
 }

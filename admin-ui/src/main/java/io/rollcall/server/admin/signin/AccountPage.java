@@ -18,11 +18,13 @@ import java.util.Optional;
 
 /**
  * Serves {@code /account}, where users see their roles and change their password. Changing the password ends all of the
- * user's other sessions.
+ * user's other sessions. Also serves {@code /password}, where users must replace a one-time password before they can
+ * open any other page.
  */
 public final class AccountPage {
 
     static final String PATH = "/account";
+    static final String PASSWORD_PATH = "/password";
 
     private final Accounts accounts;
     private final Sessions sessions;
@@ -49,6 +51,14 @@ public final class AccountPage {
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> show(ctx, ""));
         routes.post(PATH, this::change);
+        routes.get(PASSWORD_PATH, ctx -> {
+            if (BrowserSession.of(ctx).isPasswordDue()) {
+                showOneTimeForm(ctx, NextPage.sanitize(ctx.queryParam("next")), "");
+            } else {
+                ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+            }
+        });
+        routes.post(PASSWORD_PATH, this::replaceOneTimePassword);
     }
 
     private void change(Context ctx) {
@@ -60,12 +70,7 @@ public final class AccountPage {
             show(ctx, refusal.get());
             return;
         }
-        Account changed = actions.execute(
-                ctx,
-                session.user(),
-                UserAction.CHANGE_PASSWORD,
-                () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
-        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));
+        store(ctx, session, newPassword);
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
     }
 
@@ -105,5 +110,45 @@ public final class AccountPage {
                         session.access().canManageAccounts(),
                         session.hasPassword(),
                         refusal));
+    }
+
+    private void replaceOneTimePassword(Context ctx) {
+        BrowserSession session = BrowserSession.of(ctx);
+        String next = NextPage.sanitize(ctx.formParam("next"));
+        if (!session.isPasswordDue()) {
+            ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+            return;
+        }
+        NewPassword newPassword = NewPassword.from(ctx);
+        Optional<String> refusal = newPassword
+                .validate()
+                .or(() -> accounts.isOneTimePassword(session.user(), newPassword.text())
+                        ? Optional.of("The new password must differ from your one-time password.")
+                        : Optional.empty());
+        if (refusal.isPresent()) {
+            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
+            showOneTimeForm(ctx, next, refusal.get());
+            return;
+        }
+        store(ctx, session, newPassword);
+        ctx.redirect(next, HttpStatus.SEE_OTHER);
+    }
+
+    private void showOneTimeForm(Context ctx, String next, String refusal) {
+        BrowserSession session = BrowserSession.of(ctx);
+        pages.renderPlain(
+                ctx,
+                "Choose a password",
+                "password.jte",
+                new PasswordForm(session.user(), session.csrf(), next, refusal));
+    }
+
+    private void store(Context ctx, BrowserSession session, NewPassword newPassword) {
+        Account changed = actions.execute(
+                ctx,
+                session.user(),
+                UserAction.CHANGE_PASSWORD,
+                () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
+        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));
     }
 }

@@ -12,14 +12,12 @@ import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.accounts.Secrets;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates every request and attaches a {@link Viewer}, which represents the user or API client that sent the
@@ -44,7 +42,7 @@ public final class AuthFilter {
     static final String SIGN_IN = "/signin";
     static final String SIGN_OUT = "/signout";
     private static final Set<HandlerType> SAFE_METHODS = Set.of(HandlerType.GET, HandlerType.HEAD);
-    private static final Set<String> ONE_TIME_PASSWORD_PATHS = Set.of(SIGN_IN, SIGN_OUT, PasswordPage.PATH);
+    private static final Set<String> ONE_TIME_PASSWORD_PATHS = Set.of(SIGN_IN, SIGN_OUT, AccountPage.PASSWORD_PATH);
 
     private final Sessions sessions;
     private final ApiTokenAuthenticator tokens;
@@ -100,12 +98,13 @@ public final class AuthFilter {
         }
         if (session.isEmpty()) {
             redirectOrRefuse(ctx, SIGN_IN, "Sign in first.");
-        } else if (unsafe && !constantTimeEquals(session.get().csrf(), ctx.formParam("csrf"))) {
+        } else if (unsafe && !Secrets.isEqual(session.get().csrf(), ctx.formParam("csrf"))) {
             auditRefusal(ctx, session.get().user(), RefusalReason.CSRF_TOKEN_MISMATCH);
             throw new ForbiddenResponse(
                     "This form is not valid for your current sign-in session. Reload the page and try again.");
         } else if (session.get().isPasswordDue() && !ONE_TIME_PASSWORD_PATHS.contains(ctx.path())) {
-            redirectOrRefuse(ctx, PasswordPage.PATH, "Sign in with a browser and change your one-time password first.");
+            redirectOrRefuse(
+                    ctx, AccountPage.PASSWORD_PATH, "Sign in with a browser and change your one-time password first.");
         }
     }
 
@@ -188,11 +187,5 @@ public final class AuthFilter {
             return fetchSite.equals("same-origin");
         }
         return origin.matches(ctx, ctx.header("Origin"));
-    }
-
-    private static boolean constantTimeEquals(String expected, @Nullable String given) {
-        return given != null
-                && MessageDigest.isEqual(
-                        expected.getBytes(StandardCharsets.US_ASCII), given.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.signin;
 import io.javalin.http.Context;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +47,7 @@ public record BrowserSession(
 
     /** Returns the session that {@link AuthFilter} found for this request. */
     static BrowserSession of(Context ctx) {
-        BrowserSession session = ctx.attribute(ATTRIBUTE);
-        if (session == null) {
-            throw new IllegalStateException("no session is attached to this request");
-        }
-        return session;
+        return Objects.requireNonNull(ctx.attribute(ATTRIBUTE), "no session is attached to this request");
     }
 
     /** Returns whether the user signs in with a console password instead of through the OIDC provider. */

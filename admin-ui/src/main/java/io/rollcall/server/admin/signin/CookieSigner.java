@@ -4,23 +4,16 @@ import io.rollcall.server.admin.accounts.Secrets;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.StoredRecords;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Authenticates cookie values with HMAC-SHA256. The key is kept in the {@link RecordStore}, so a cookie is valid after
  * a restart and at every gateway of a gateway cluster. Thread-safe.
  */
 final class CookieSigner {
-
-    private static final String ALGORITHM = "HmacSHA256";
     private static final String RECORD = "oidc";
 
     private final StoredRecords<Key> keys;
@@ -53,25 +46,12 @@ final class CookieSigner {
     /** Returns the value that was passed to {@link #sign}, or empty if the signature is missing or wrong. */
     Optional<String> verify(String signed) {
         String value = signed.substring(signed.indexOf('.') + 1);
-        return MessageDigest.isEqual(bytes(sign(value)), bytes(signed)) ? Optional.of(value) : Optional.empty();
+        return Secrets.isEqual(sign(value), signed) ? Optional.of(value) : Optional.empty();
     }
 
     /** Returns the value, preceded by its signature and a dot. */
     String sign(String value) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(hmac(key().secret(), value)) + "." + value;
-    }
-
-    static byte[] hmac(String key, String value) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(bytes(key), ALGORITHM));
-            return mac.doFinal(bytes(value));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
-        }
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        byte[] signature = Secrets.hmac(key().secret(), value).asBytes();
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(signature) + "." + value;
     }
 }

@@ -4,10 +4,8 @@ import io.javalin.http.Context;
 import io.javalin.http.Cookie;
 import io.javalin.http.SameSite;
 import io.rollcall.server.admin.accounts.Account;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import io.rollcall.server.admin.accounts.Secrets;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -36,14 +34,10 @@ final class DeviceCookie {
             return Optional.empty();
         }
         String id = value.split("\\.", 2)[0];
-        return MessageDigest.isEqual(bytes(value), bytes(sign(account, id))) ? Optional.of(id) : Optional.empty();
+        return Secrets.isEqual(sign(account, id), value) ? Optional.of(id) : Optional.empty();
     }
 
     private static String sign(Account account, String id) {
-        return id + "." + HexFormat.of().formatHex(CookieSigner.hmac(account.password(), id));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return id + "." + Secrets.hmac(account.password(), id);
     }
 }

@@ -30,7 +30,7 @@ final class NextPage {
         boolean isPage = !path.startsWith("/api/")
                 && !path.startsWith(AuthFilter.SIGN_IN)
                 && !path.equals(AuthFilter.SIGN_OUT)
-                && !path.equals(PasswordPage.PATH);
+                && !path.equals(AccountPage.PASSWORD_PATH);
         return isPage ? requested : OVERVIEW;
     }
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,16 +86,9 @@ public final class Sessions {
      *     because its password was reset while the old password was being checked
      */
     Optional<String> begin(Account account) {
-        return begin(
-                account.name(),
-                (id, csrf) -> new BrowserSession(
-                        id,
-                        account.name(),
-                        csrf,
-                        account.access(),
-                        account.version(),
-                        account.hasOneTimePassword(),
-                        null));
+        String csrf = Secrets.generate(random);
+        return begin(id -> new BrowserSession(
+                id, account.name(), csrf, account.access(), account.version(), account.hasOneTimePassword(), null));
     }
 
     /**
@@ -116,16 +109,8 @@ public final class Sessions {
                 user.displayName(),
                 browser,
                 user.signOutUri().map(URI::toString).orElse(null));
-        return begin(
-                        name,
-                        (id, csrf) -> new BrowserSession(
-                                id,
-                                name,
-                                replaced.map(BrowserSession::csrf).orElse(csrf),
-                                access,
-                                oidcVersion,
-                                false,
-                                oidc))
+        String csrf = replaced.map(BrowserSession::csrf).orElseGet(() -> Secrets.generate(random));
+        return begin(id -> new BrowserSession(id, name, csrf, access, oidcVersion, false, oidc))
                 .orElseThrow();
     }
 
@@ -139,10 +124,10 @@ public final class Sessions {
         return OIDC_USER_PREFIX + user.subject();
     }
 
-    private Optional<String> begin(String user, BiFunction<String, String, BrowserSession> factory) {
-        evict(user);
+    private Optional<String> begin(Function<String, BrowserSession> factory) {
         String cookie = Secrets.generate(random);
-        BrowserSession session = factory.apply(Secrets.fingerprint(cookie), Secrets.generate(random));
+        BrowserSession session = factory.apply(Secrets.fingerprint(cookie));
+        evict(session.user());
         Instant now = clock.instant();
         return sessions.replaceBestEffort(session.id(), null, new StoredSession(session, now, now), conditions(session))
                 ? Optional.of(cookie)

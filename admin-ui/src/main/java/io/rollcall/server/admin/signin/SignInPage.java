@@ -123,7 +123,7 @@ public final class SignInPage {
         log.info("{} signed in to the console from {}", user, address);
         audit.signedIn(user, address);
         ctx.redirect(
-                account.get().hasOneTimePassword() ? NextPage.withNext(PasswordPage.PATH, next) : next,
+                account.get().hasOneTimePassword() ? NextPage.withNext(AccountPage.PASSWORD_PATH, next) : next,
                 HttpStatus.SEE_OTHER);
     }
 

@@ -1,8 +1,11 @@
 package io.rollcall.server.admin.view;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import io.rollcall.server.registry.NodeStatus;
-import java.util.Arrays;
-import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The nodes of a namespace as cells of the fleet map (the console's grid of all nodes), ordered by id. In a large
@@ -14,92 +17,29 @@ import java.util.BitSet;
  *   two nodes per cell:  [ACTIVE, leader             ]     [FAILED             ]
  * </pre>
  */
-public final class NodeCells {
-    private final int nodesPerCell;
-    private final int[] firstIds;
-    private final NodeStatus[] states;
-    private final BitSet leaders;
-
-    private NodeCells(int nodesPerCell, int[] firstIds, NodeStatus[] states, BitSet leaders) {
-        this.nodesPerCell = nodesPerCell;
-        this.firstIds = firstIds;
-        this.states = states;
-        this.leaders = leaders;
-    }
-
+public record NodeCells(int nodesPerCell, List<Cell> cells) {
     /**
-     * Builds the cells from nodes, which must be added in id order. Not thread-safe, and not reusable after
-     * {@link #build}.
+     * @param firstId the lowest id among the cell's nodes
+     * @param state the worst state among them: failed is worse than suspected, which is worse than active
      */
-    public static final class Builder {
-        private final int nodesPerCell;
-        private final int[] firstIds;
-        private final NodeStatus[] states;
-        private final BitSet leaders = new BitSet();
-        private int nodes;
-
-        /**
-         * @param nodesPerCell the number of nodes per cell, at least 1
-         * @param maxNodes the maximum number of nodes that will be added
-         */
-        public Builder(int nodesPerCell, int maxNodes) {
-            if (nodesPerCell < 1) {
-                throw new IllegalArgumentException("nodes per cell: " + nodesPerCell + " (expected: 1 or more)");
-            }
-            this.nodesPerCell = nodesPerCell;
-            this.firstIds = new int[cellCount(maxNodes)];
-            this.states = new NodeStatus[firstIds.length];
-        }
-
-        public Builder add(int id, NodeStatus state, boolean isLeader) {
-            int cell = nodes / nodesPerCell;
-            boolean isFirst = nodes % nodesPerCell == 0;
-            if (isFirst) {
-                firstIds[cell] = id;
-            }
-            if (isFirst || state.compareTo(states[cell]) > 0) {
-                states[cell] = state;
-            }
-            if (isLeader) {
-                leaders.set(cell);
-            }
-            nodes++;
-            return this;
-        }
-
-        public NodeCells build() {
-            int cells = cellCount(nodes);
-            return new NodeCells(nodesPerCell, Arrays.copyOf(firstIds, cells), Arrays.copyOf(states, cells), leaders);
-        }
-
-        private int cellCount(int nodeCount) {
-            return (int) (((long) nodeCount + nodesPerCell - 1) / nodesPerCell);
+    public record Cell(int firstId, NodeStatus state, boolean hasLeader) {
+        private Cell merge(Cell next) {
+            return new Cell(firstId, Comparators.max(state, next.state), hasLeader || next.hasLeader);
         }
     }
 
-    public int nodesPerCell() {
-        return nodesPerCell;
+    /** @param nodes one cell for each node, in id order */
+    public static NodeCells of(Stream<Cell> nodes, int nodesPerCell) {
+        if (nodesPerCell < 1) {
+            throw new IllegalArgumentException("nodes per cell: " + nodesPerCell + " (expected: 1 or more)");
+        }
+        List<Cell> cells = Streams.stream(Iterators.partition(nodes.iterator(), nodesPerCell))
+                .map(adjacent -> adjacent.stream().reduce(Cell::merge).orElseThrow())
+                .toList();
+        return new NodeCells(nodesPerCell, cells);
     }
 
-    /** Returns the number of cells. */
     public int size() {
-        return firstIds.length;
-    }
-
-    /** Returns the lowest id among the nodes in the given cell. */
-    public int firstId(int cell) {
-        return firstIds[cell];
-    }
-
-    /**
-     * Returns the worst state among the nodes in the given cell. Failed is worse than suspected, which is worse than
-     * active.
-     */
-    public NodeStatus state(int cell) {
-        return states[cell];
-    }
-
-    public boolean hasLeader(int cell) {
-        return leaders.get(cell);
+        return cells.size();
     }
 }

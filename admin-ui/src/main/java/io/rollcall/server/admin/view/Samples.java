@@ -1,41 +1,36 @@
 package io.rollcall.server.admin.view;
 
-import java.util.Arrays;
+import com.google.common.primitives.ImmutableIntArray;
 import java.util.Collection;
 import java.util.stream.IntStream;
 
 /** A series of values measured at equal intervals, oldest first. The last value is the current one. Immutable. */
-public final class Samples {
-    private final int[] values;
-
-    private Samples(int[] values) {
-        this.values = values;
-    }
+public record Samples(ImmutableIntArray values) {
 
     public static Samples of(int... values) {
-        return new Samples(values.clone());
+        return new Samples(ImmutableIntArray.copyOf(values));
     }
 
     public int size() {
-        return values.length;
+        return values.length();
     }
 
     public int get(int index) {
-        return values[index];
+        return values.get(index);
     }
 
     public IntStream stream() {
-        return Arrays.stream(values);
+        return values.stream();
     }
 
     /** Returns the newest value, or 0 if the series is empty. */
     public int last() {
-        return values.length == 0 ? 0 : values[values.length - 1];
+        return values.length() == 0 ? 0 : values.get(values.length() - 1);
     }
 
     /** Returns the largest value, or 0 if no value is positive. */
     public int largest() {
-        return Math.max(0, Arrays.stream(values).max().orElse(0));
+        return Math.max(0, values.stream().max().orElse(0));
     }
 
     /**
@@ -47,24 +42,9 @@ public final class Samples {
         for (Samples series : all) {
             int offset = sum.length - series.size();
             for (int i = 0; i < series.size(); i++) {
-                sum[offset + i] += series.values[i];
+                sum[offset + i] += series.values.get(i);
             }
         }
-        return new Samples(sum);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Samples samples && Arrays.equals(values, samples.values);
-    }
-
-    @Override
-    public int hashCode() {
-        return Arrays.hashCode(values);
-    }
-
-    @Override
-    public String toString() {
-        return Arrays.toString(values);
+        return of(sum);
     }
 }

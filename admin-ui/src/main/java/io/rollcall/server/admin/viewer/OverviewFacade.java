@@ -5,11 +5,13 @@ import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.admin.view.NodeCells.Cell;
 import io.rollcall.server.admin.view.Samples;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The part of {@link AdminFacade} for the fleet map and the charts of the last hour. Never blocks. */
 public final class OverviewFacade {
@@ -38,22 +40,14 @@ public final class OverviewFacade {
     private NodeCells cells(NamespaceState state, int nodesPerCell) {
         NodeCells cached = cells.getIfPresent(state);
         if (cached == null || cached.nodesPerCell() != nodesPerCell) {
-            cached = buildCells(state, nodesPerCell);
+            Session leader = state.leader().leader();
+            Stream<Cell> nodes = state.nodes().values().stream()
+                    .map(node -> new Cell(
+                            node.id().value(), node.status(), node.session().equals(leader)));
+            cached = NodeCells.of(nodes, nodesPerCell);
             cells.put(state, cached);
         }
         return cached;
-    }
-
-    private static NodeCells buildCells(NamespaceState state, int nodesPerCell) {
-        NodeCells.Builder builder =
-                new NodeCells.Builder(nodesPerCell, state.nodes().size());
-        for (Node node : state.nodes().values()) {
-            builder.add(
-                    node.id().value(),
-                    node.status(),
-                    node.session().equals(state.leader().leader()));
-        }
-        return builder.build();
     }
 
     /**

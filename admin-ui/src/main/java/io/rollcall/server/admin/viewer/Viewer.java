@@ -10,6 +10,7 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -37,11 +38,8 @@ public record Viewer(
      * @throws IllegalStateException if the request has no viewer, as on paths that do not require sign-in
      */
     public static Viewer of(Context ctx) {
-        Viewer viewer = ctx.attribute(ATTRIBUTE);
-        if (viewer == null) {
-            throw new IllegalStateException("no authenticated user or API client is attached to this request");
-        }
-        return viewer;
+        return Objects.requireNonNull(
+                ctx.attribute(ATTRIBUTE), "no authenticated user or API client is attached to this request");
     }
 
     /** Returns whether the request is authenticated, and is from an administrator of all namespaces. */

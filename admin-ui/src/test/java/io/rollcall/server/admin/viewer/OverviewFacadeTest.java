@@ -36,9 +36,9 @@ class OverviewFacadeTest {
 
             NodeCells cells = console.cells("alpha", 1).orElseThrow();
             assertThat(cells.size()).isEqualTo(2);
-            assertThat(cells.firstId(1)).isEqualTo(5);
-            assertThat(cells.state(1)).isEqualTo(NodeStatus.ACTIVE);
-            assertThat(cells.hasLeader(0))
+            assertThat(cells.cells().get(1).firstId()).isEqualTo(5);
+            assertThat(cells.cells().get(1).state()).isEqualTo(NodeStatus.ACTIVE);
+            assertThat(cells.cells().get(0).hasLeader())
                     .as("the bootstrap node is the leader until the first leader report")
                     .isTrue();
             assertThat(console.cells("alpha", 1)).containsSame(cells);

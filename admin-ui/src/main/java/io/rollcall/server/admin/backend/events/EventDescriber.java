@@ -2,6 +2,7 @@ package io.rollcall.server.admin.backend.events;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.primitives.Ints;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
@@ -184,12 +185,10 @@ final class EventDescriber {
                 (text("caller") + (isRefused ? " attempted an action that was refused: " : ": ") + text("method") + " "
                                 + text("details"))
                         .strip();
-            case CONFIGURATION -> (isRefused ? "the gateway cannot use the " : "the gateway loaded the ") + subject();
+            case CONFIGURATION ->
+                (isRefused ? "the gateway cannot use the new " : "the gateway loaded the new ")
+                        + text("type").replace('_', ' ');
         };
-    }
-
-    private String subject() {
-        return "new " + text("type").replace('_', ' ');
     }
 
     /**
@@ -224,11 +223,7 @@ final class EventDescriber {
             return OptionalInt.of(only);
         }
         Matcher node = NODE.matcher(caller());
-        return node.matches() && !namespace.isEmpty() ? parseNodeId(node.group(1)) : OptionalInt.empty();
-    }
-
-    private static OptionalInt parseNodeId(String digits) {
-        long id = Long.parseLong(digits);
-        return id > Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of((int) id);
+        Integer id = node.matches() && !namespace.isEmpty() ? Ints.tryParse(node.group(1)) : null;
+        return id == null ? OptionalInt.empty() : OptionalInt.of(id);
     }
 }
