@@ -79,11 +79,9 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.RecordStore;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -97,8 +95,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The gateway's web console, served only over HTTPS.
@@ -112,8 +108,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class AdminConsole implements AutoCloseable {
-
-    private static final Logger log = LoggerFactory.getLogger(AdminConsole.class);
     private static final int MAX_BODY_BYTES = 16 * 1024;
     private static final long RESET_POLL_MILLIS = 500;
 
@@ -126,7 +120,7 @@ public final class AdminConsole implements AutoCloseable {
     private final AdministratorReset reset;
     private final ChangeBroadcaster broadcaster;
     private final Javalin server;
-    private final SslContextFactory.Server tls;
+    private final HttpsServer https;
     private Optional<String> importedToken = Optional.empty();
 
     /** A password reset waits for the store, so it cannot run on the gateway's shared timer. */
@@ -173,16 +167,16 @@ public final class AdminConsole implements AutoCloseable {
         clock = timing.clock();
         Optional<OidcSettings> provider = OidcConfigReader.of(settings);
         SecureRandom random = new SecureRandom();
-        this.tls = tls;
+        https = new HttpsServer(
+                settings.get(Setting.HOST),
+                settings.get(Setting.CONSOLE_PORT),
+                settings.balancersOf("console"),
+                tls,
+                HttpVersion.HTTP_2);
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
         accounts = Accounts.open(
-                store,
-                settings.get(Setting.DATA_DIR),
-                settings.get(Setting.HOST),
-                InitialPassword.of(settings),
-                random,
-                clock);
+                store, settings.get(Setting.DATA_DIR), https.host(), InitialPassword.of(settings), random, clock);
         reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
         reset.poll();
         tokens = new ApiTokens(store, random, clock);
@@ -204,22 +198,10 @@ public final class AdminConsole implements AutoCloseable {
         NodeActions nodeActions = new NodeActions(actions, ticker);
         ActionPage action = new ActionPage(pages, actions);
 
+        ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints);
         server = Javalin.create(config -> {
-            config.startup.showJavalinBanner = false;
-            config.startup.showOldJavalinVersionWarning = false;
             config.jsonMapper(ConsoleJson.mapper());
-            config.router.javaLangErrorHandler(AdminConsole::handleError);
-            HttpsServer.configure(
-                    config,
-                    settings.get(Setting.HOST),
-                    settings.get(Setting.CONSOLE_PORT),
-                    settings.balancersOf("console"),
-                    tls,
-                    MAX_BODY_BYTES,
-                    new ConsoleCallers(sessions, tokens, endpoints),
-                    ClientLimits.defaults(),
-                    Ticker.systemTicker(),
-                    HttpVersion.HTTP_2);
+            https.configure(config, MAX_BODY_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());
             config.jetty.modifyServer(jetty -> jetty.insertHandler(
                     new MisdirectedGrpcHandler(() -> facades.forRoles(RoleBindings.in(List.of(), Role.VIEWER))
                             .gateway()
@@ -296,12 +278,7 @@ public final class AdminConsole implements AutoCloseable {
             resets.scheduleWithFixedDelay(reset::poll, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             try (this) {
-                throw HttpsServer.cannotListen(
-                        "the console",
-                        settings.get(Setting.HOST),
-                        settings.get(Setting.CONSOLE_PORT),
-                        "--console-port",
-                        e);
+                throw HttpsServer.cannotListen("the console", https.host(), https.port(), "--console-port", e);
             }
         } catch (Error e) {
             try (this) {
@@ -315,16 +292,6 @@ public final class AdminConsole implements AutoCloseable {
                         OidcSignInPage.PATHS.stream(),
                         endpoints.stream().flatMap(endpoint -> endpoint.paths().stream()))
                 .collect(Collectors.toSet());
-    }
-
-    /**
-     * Responds with status 500 when a request handler throws an {@link Error}. {@link ErrorPages} cannot do this,
-     * because Javalin passes only exceptions to its handlers.
-     */
-    private static void handleError(HttpServletResponse response, Error error) {
-        OutOfMemory.exitOrRefuse(error);
-        log.error("A console request failed with an internal error", error);
-        response.setStatus(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
     }
 
     /** Returns the port on which the console listens. */
@@ -370,7 +337,7 @@ public final class AdminConsole implements AutoCloseable {
      * @throws IOException if the certificate cannot be used; the previous certificate then stays active
      */
     public void reloadCertificate(Path certificateChain, Path privateKey) throws IOException {
-        HttpsConnector.reload(tls, PemIdentity.read(certificateChain, privateKey));
+        HttpsConnector.reload(https.tls(), PemIdentity.read(certificateChain, privateKey));
     }
 
     /**

@@ -56,17 +56,8 @@ class BusyNetworkTest {
         certificates = Certificates.writeTo(directory, "EC");
         tls = HttpsConnector.tls(PemIdentity.read(certificates.chain(), certificates.key()));
         server = Javalin.create(config -> {
-            HttpsServer.configure(
-                    config,
-                    "localhost",
-                    0,
-                    List.of(Network.parse("127.0.0.1")),
-                    tls,
-                    0,
-                    this::count,
-                    ClientLimits.defaults(),
-                    new TestTicker(),
-                    HttpVersion.HTTP_1_1);
+            new HttpsServer("localhost", 0, List.of(Network.parse("127.0.0.1")), tls, HttpVersion.HTTP_1_1)
+                    .configure(config, 0, this::count, ClientLimits.defaults(), new TestTicker());
             config.jetty.threadPool = new QueuedThreadPool(SERVER_THREADS);
             config.routes.get("/", ctx -> ctx.result("ok"));
             config.routes.get("/blocking", ctx -> block());

@@ -62,17 +62,8 @@ class ConnectionFloodTest {
             }
         };
         return Javalin.create(config -> {
-                    HttpsServer.configure(
-                            config,
-                            "localhost",
-                            0,
-                            List.of(),
-                            tls,
-                            0,
-                            request -> Requester.PROBE,
-                            LIMITS,
-                            ticker,
-                            HttpVersion.HTTP_2);
+                    new HttpsServer("localhost", 0, List.of(), tls, HttpVersion.HTTP_2)
+                            .configure(config, 0, request -> Requester.PROBE, LIMITS, ticker);
                     config.routes.get("/", ctx -> ctx.result("ok"));
                 })
                 .start();

@@ -73,20 +73,16 @@ class SlowClientsTest {
         certificates = Certificates.writeTo(directory, "EC");
         SslContextFactory.Server tls = HttpsConnector.tls(PemIdentity.read(certificates.chain(), certificates.key()));
         server = Javalin.create(config -> {
-                    HttpsServer.configure(
-                            config,
-                            "localhost",
-                            0,
-                            List.of(Network.parse("127.0.0.1")),
-                            tls,
-                            MAX_BODY,
-                            request -> {
-                                Request.addCompletionListener(request, failure -> completed.incrementAndGet());
-                                return Requester.ANONYMOUS;
-                            },
-                            ClientLimits.defaults(),
-                            ticker,
-                            HttpVersion.HTTP_2);
+                    new HttpsServer("localhost", 0, List.of(Network.parse("127.0.0.1")), tls, HttpVersion.HTTP_2)
+                            .configure(
+                                    config,
+                                    MAX_BODY,
+                                    request -> {
+                                        Request.addCompletionListener(request, failure -> completed.incrementAndGet());
+                                        return Requester.ANONYMOUS;
+                                    },
+                                    ClientLimits.defaults(),
+                                    ticker);
                     config.jetty.threadPool = new QueuedThreadPool(THREADS, THREADS);
                     config.routes.post("/", ctx -> ctx.result(ctx.body()));
                     config.routes.get("/", ctx -> {

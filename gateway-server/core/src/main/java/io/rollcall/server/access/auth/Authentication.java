@@ -2,8 +2,6 @@ package io.rollcall.server.access.auth;
 
 import io.rollcall.server.access.token.VerifiedToken;
 import io.rollcall.server.base.identity.CallIdentity;
-import io.rollcall.server.base.identity.Caller;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +24,6 @@ public final class Authentication {
     /** Returns the identity that is passed to services and written to the audit log. */
     public CallIdentity identity() {
         return identity;
-    }
-
-    /** Returns the authenticated node, operator or reader. */
-    public Caller caller() {
-        return Objects.requireNonNull(identity.caller(), "an authenticated connection must have a caller");
     }
 
     Connection connection() {

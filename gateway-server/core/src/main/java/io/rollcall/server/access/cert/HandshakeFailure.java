@@ -17,6 +17,10 @@ public record HandshakeFailure(
         String detail,
         @Nullable PresentedCertificate certificate) {
 
+    public HandshakeFailure(Reason reason, String address, String detail) {
+        this(reason, address, detail, null);
+    }
+
     /** The fixed set of failure reasons. The names appear as metric labels and in the audit log. */
     public enum Reason {
         /** The client sent no certificate. */

@@ -20,7 +20,7 @@ public final class PemFile {
     private PemFile() {}
 
     /** Parses one type of PEM object. */
-    private interface Reader<T> {
+    public interface Reader<T> {
         T read(byte[] content) throws PemException;
     }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -48,7 +49,7 @@ final class ConnectionLimiter implements Connection.Listener {
     private final Map<Connection, ClientConnection> open = new HashMap<>();
     private final UntrustedConnections untrusted;
 
-    private long closedCount;
+    private final AtomicLong closedCount = new AtomicLong();
     private final Bucket logLines;
 
     ConnectionLimiter(ClientLimits limits, Ticker ticker) {
@@ -180,10 +181,7 @@ final class ConnectionLimiter implements Connection.Listener {
     private void close(ClientConnection client) {
         client.close();
         client.abandonRequests();
-        long closedSoFar;
-        synchronized (this) {
-            closedSoFar = ++closedCount;
-        }
+        long closedSoFar = closedCount.incrementAndGet();
         if (!logLines.tryConsume(1)) {
             return;
         }

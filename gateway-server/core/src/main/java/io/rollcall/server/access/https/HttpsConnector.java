@@ -1,11 +1,9 @@
 package io.rollcall.server.access.https;
 
-import io.rollcall.net.Network;
 import io.rollcall.server.access.cert.ServerCertificate;
 import java.io.IOException;
 import java.security.KeyStore;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLParameters;
@@ -69,7 +67,14 @@ public final class HttpsConnector {
 
     /** @param forBrowsers supplies a second certificate for {@link ConsoleKeyManager}, at the start and after each reload */
     static SslContextFactory.Server tls(KeyStore identity, Supplier<@Nullable ServerCertificate> forBrowsers) {
-        SslContextFactory.Server tls = new HardenedSslContextFactory() {
+        SslContextFactory.Server tls = new SslContextFactory.Server() {
+            @Override
+            public SSLParameters customize(SSLParameters parameters) {
+                SSLParameters customized = super.customize(parameters);
+                customized.setAlgorithmConstraints(new StrongSignatureConstraints());
+                return customized;
+            }
+
             @Override
             protected KeyManager[] getKeyManagers(KeyStore store) throws Exception {
                 X509ExtendedKeyManager keys = (X509ExtendedKeyManager) super.getKeyManagers(store)[0];
@@ -81,16 +86,6 @@ public final class HttpsConnector {
         tls.setIncludeProtocols("TLSv1.3", "TLSv1.2");
         tls.setIncludeCipherSuites(CIPHERS);
         return tls;
-    }
-
-    /** A TLS configuration that rejects SHA-1 and MD5 signatures. */
-    private static class HardenedSslContextFactory extends SslContextFactory.Server {
-        @Override
-        public SSLParameters customize(SSLParameters parameters) {
-            SSLParameters customized = super.customize(parameters);
-            customized.setAlgorithmConstraints(new StrongSignatureConstraints());
-            return customized;
-        }
     }
 
     /**
@@ -126,39 +121,26 @@ public final class HttpsConnector {
      * @param balancers the addresses from which a PROXY protocol header is accepted
      * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
      */
-    public static ServerConnector create(
-            Server server,
-            HttpConfiguration defaults,
-            String host,
-            int port,
-            List<Network> balancers,
-            SslContextFactory.Server tls,
-            HttpVersion maxVersion,
-            ConnectionLimiter connections) {
+    static ServerConnector create(
+            Server server, HttpConfiguration defaults, HttpsServer settings, ConnectionLimiter connections) {
         HttpConfiguration http = new HttpConfiguration(defaults);
         http.setSendServerVersion(false);
         HeaderLimits.applyTo(http);
         // Disable the SNI host check, because administrators may connect by IP address.
         http.addCustomizer(new SecureRequestCustomizer(false));
         FairHandshakes alpn = new FairHandshakes(
-                maxVersion == HttpVersion.HTTP_2 ? "h2,http/1.1" : "http/1.1", server.getThreadPool());
+                settings.maxVersion() == HttpVersion.HTTP_2 ? "h2,http/1.1" : "http/1.1", server.getThreadPool());
         HTTP2ServerConnectionFactory http2 = new HTTP2ServerConnectionFactory(http);
         http2.setMaxConcurrentStreams(MAX_CONCURRENT_STREAMS);
         http2.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);
         http2.setInitialSessionRecvWindow(RECEIVE_WINDOW_BYTES);
 
-        SslConnectionFactory ssl = new SslConnectionFactory(tls, alpn.getProtocol());
-        ServerConnector connector = new ServerConnector(
-                server,
-                1,
-                1,
-                new ProxyHeaderConnectionFactory(balancers, ssl),
-                ssl,
-                alpn,
-                http2,
-                HeaderLimits.http1(http));
-        connector.setHost(host);
-        connector.setPort(port);
+        SslConnectionFactory ssl = new SslConnectionFactory(settings.tls(), alpn.getProtocol());
+        ProxyHeaderConnectionFactory proxy = new ProxyHeaderConnectionFactory(settings.balancers(), ssl);
+        ServerConnector connector =
+                new ServerConnector(server, 1, 1, proxy, ssl, alpn, http2, HeaderLimits.http1(http));
+        connector.setHost(settings.host());
+        connector.setPort(settings.port());
         connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         connector.setAcceptQueueSize(BACKLOG);
         connections.attachTo(connector);

@@ -1,9 +1,12 @@
 package io.rollcall.server.access.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.base.Throwables;
 import io.javalin.config.JavalinConfig;
+import io.javalin.http.HttpStatus;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Network;
+import io.rollcall.server.base.threads.OutOfMemory;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +14,6 @@ import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -29,8 +31,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link ConnectionLimiter} enforces the timeouts and connection limits, and {@link RequestLimiter} enforces the
  * limits per user, namespace and network.
+ *
+ * @param balancers the load balancers, whose connections must start with a PROXY protocol header
+ * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
  */
-public final class HttpsServer {
+public record HttpsServer(
+        String host, int port, List<Network> balancers, SslContextFactory.Server tls, HttpVersion maxVersion) {
     private static final Logger log = LoggerFactory.getLogger(HttpsServer.class);
 
     /** The threads beyond those for handlers serve Jetty's own I/O and the health probes. */
@@ -43,25 +49,21 @@ public final class HttpsServer {
     private static final int NO_BODY = 0;
     private static final int CHECK_INTERVAL_SECONDS = 1;
 
-    private HttpsServer() {}
-
     /**
      * Configures a Javalin server to use HTTPS and enforce the client limits.
      *
      * @param maxBodyBytes the maximum size of a request body in bytes
-     * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
      */
-    public static void configure(
-            JavalinConfig config,
-            String host,
-            int port,
-            List<Network> balancers,
-            SslContextFactory.Server tls,
-            int maxBodyBytes,
-            CallerIdentifier callers,
-            ClientLimits limits,
-            Ticker ticker,
-            HttpVersion maxVersion) {
+    public void configure(
+            JavalinConfig config, int maxBodyBytes, CallerIdentifier callers, ClientLimits limits, Ticker ticker) {
+        config.startup.showJavalinBanner = false;
+        config.startup.showOldJavalinVersionWarning = false;
+        // Javalin passes only exceptions to the routes' handlers, so an Error needs its own handler.
+        config.router.javaLangErrorHandler((response, error) -> {
+            OutOfMemory.exitOrRefuse(error);
+            log.error("An HTTPS request failed with an internal error", error);
+            response.setStatus(HttpStatus.INTERNAL_SERVER_ERROR.getCode());
+        });
         ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
         config.http.maxRequestSize = Integer.MAX_VALUE; // BufferingHandler enforces the limit.
         config.jetty.threadPool = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
@@ -73,23 +75,14 @@ public final class HttpsServer {
                     connections);
         });
         config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new PlainTextErrorHandler()));
-        config.jetty.addConnector((server, http) ->
-                HttpsConnector.create(server, http, host, port, balancers, tls, maxVersion, connections));
+        config.jetty.addConnector((server, http) -> HttpsConnector.create(server, http, this, connections));
     }
 
     /**
      * Creates, but does not start, a server that passes all requests to one non-blocking handler. Requests must not
      * have a body.
      */
-    public static Server create(
-            String host,
-            int port,
-            List<Network> balancers,
-            SslContextFactory.Server tls,
-            Handler handler,
-            CallerIdentifier callers,
-            ClientLimits limits,
-            Ticker ticker) {
+    public Server create(Handler handler, CallerIdentifier callers, ClientLimits limits, Ticker ticker) {
         ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
         Server server = new Server(new QueuedThreadPool(MAX_NON_BLOCKING_THREADS, MIN_THREADS));
         RequestLimiter requests = new RequestLimiter(server.getThreadPool());
@@ -98,9 +91,7 @@ public final class HttpsServer {
         bufferingHandler.setHandler(handler);
 
         prepare(server, bufferingHandler, connections);
-        ServerConnector connector = HttpsConnector.create(
-                server, new HttpConfiguration(), host, port, balancers, tls, HttpVersion.HTTP_2, connections);
-        server.addConnector(connector);
+        server.addConnector(HttpsConnector.create(server, new HttpConfiguration(), this, connections));
         return server;
     }
 
@@ -123,10 +114,7 @@ public final class HttpsServer {
      * @param thrown the exception from Jetty or Javalin, which wraps the operating system's error
      */
     public static IOException cannotListen(String serverName, String host, int port, String option, Exception thrown) {
-        Throwable cause = thrown;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Throwables.getRootCause(thrown);
         return new IOException(
                 serverName + " cannot listen on " + HostPort.text(host, port) + " (" + cause.getMessage()
                         + "); choose another address with --host and " + option,

@@ -3,6 +3,7 @@ package io.rollcall.server.access.https;
 import io.rollcall.pem.CertificateChain;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
+import io.rollcall.server.access.cert.PemFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,8 +40,8 @@ public final class PemIdentity {
      * @throws IOException if a file is unreadable or invalid; the message names the file
      */
     public static KeyStore read(Path chain, Path key) throws IOException {
-        List<X509Certificate> certificates = certificates(chain);
-        PrivateKey privateKey = privateKey(key);
+        List<X509Certificate> certificates = parse(chain, Pem::certificates);
+        PrivateKey privateKey = parse(key, Pem::privateKey);
         Certificate[] path = CertificateChain.of(certificates, privateKey)
                 .orElseThrow(() -> new IOException(key + " is not the private key of any certificate in " + chain))
                 .path()
@@ -60,17 +61,9 @@ public final class PemIdentity {
         return new X509("server", certificate)::matches;
     }
 
-    private static List<X509Certificate> certificates(Path file) throws IOException {
+    private static <T> T parse(Path file, PemFile.Reader<T> reader) throws IOException {
         try {
-            return Pem.certificates(Files.readAllBytes(file));
-        } catch (PemException e) {
-            throw new IOException(file + " " + e.getMessage(), e);
-        }
-    }
-
-    private static PrivateKey privateKey(Path file) throws IOException {
-        try {
-            return Pem.privateKey(Files.readAllBytes(file));
+            return reader.read(Files.readAllBytes(file));
         } catch (PemException e) {
             throw new IOException(file + " " + e.getMessage(), e);
         }

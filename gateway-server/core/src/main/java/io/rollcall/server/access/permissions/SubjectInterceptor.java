@@ -26,51 +26,37 @@ public final class SubjectInterceptor implements ServerInterceptor {
         MethodPermissions.Rule rule = permissions.rule(call.getMethodDescriptor());
         ServerCall.Listener<Q> service = next.startCall(call, headers);
         MethodPermissions.Subject subject = rule.subject();
-        return subject == null ? service : new SubjectCheckingListener<>(service, CurrentCall.caller(), rule, subject);
-    }
-
-    private static final class SubjectCheckingListener<Q> extends ServerCall.Listener<Q> {
-        private final ServerCall.Listener<Q> service;
-        private final Caller caller;
-        private final MethodPermissions.Rule rule;
-        private final MethodPermissions.Subject subject;
-
-        SubjectCheckingListener(
-                ServerCall.Listener<Q> service,
-                Caller caller,
-                MethodPermissions.Rule rule,
-                MethodPermissions.Subject subject) {
-            this.service = service;
-            this.caller = caller;
-            this.rule = rule;
-            this.subject = subject;
+        if (subject == null) {
+            return service;
         }
+        Caller caller = CurrentCall.caller();
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(Q message) {
+                int node = (Integer) ((Message) message).getField(subject.field());
+                PermissionCheck.requireMayActOn(rule.permission(), caller, subject.name(), node);
+                service.onMessage(message);
+            }
 
-        @Override
-        public void onMessage(Q message) {
-            int node = (Integer) ((Message) message).getField(subject.field());
-            PermissionCheck.requireMayActOn(rule.permission(), caller, subject.name(), node);
-            service.onMessage(message);
-        }
+            @Override
+            public void onHalfClose() {
+                service.onHalfClose();
+            }
 
-        @Override
-        public void onHalfClose() {
-            service.onHalfClose();
-        }
+            @Override
+            public void onReady() {
+                service.onReady();
+            }
 
-        @Override
-        public void onReady() {
-            service.onReady();
-        }
+            @Override
+            public void onCancel() {
+                service.onCancel();
+            }
 
-        @Override
-        public void onCancel() {
-            service.onCancel();
-        }
-
-        @Override
-        public void onComplete() {
-            service.onComplete();
-        }
+            @Override
+            public void onComplete() {
+                service.onComplete();
+            }
+        };
     }
 }

@@ -98,19 +98,14 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
                 throw unusable("the 'use' parameter is " + Quoted.of(use) + " (expected " + expected + ")");
             }
         }
-        if (json.has("key_ops") && !operations().contains("verify")) {
+        JsonNode operations = json.get("key_ops");
+        if (operations != null && !operations.isArray()) {
+            throw unusable("key_ops is not an array");
+        }
+        if (operations != null && operations.valueStream().map(JsonNode::asText).noneMatch("verify"::equals)) {
             throw new UnusableKeyException(
                     Cause.OTHER_USE, "the key is not for verifying tokens: key_ops does not include 'verify'");
         }
-    }
-
-    private Set<String> operations() throws UnusableKeyException {
-        if (!json.path("key_ops").isArray()) {
-            throw unusable("key_ops is not an array");
-        }
-        Set<String> found = new TreeSet<>();
-        json.path("key_ops").forEach(operation -> found.add(operation.asText()));
-        return found;
     }
 
     private TokenKey ellipticCurve() throws UnusableKeyException {

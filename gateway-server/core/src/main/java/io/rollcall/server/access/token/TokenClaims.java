@@ -40,11 +40,7 @@ public final class TokenClaims {
     /** Returns a string claim, or null if it is absent. */
     @Nullable
     String string(String name) {
-        Object value = claims.get(name);
-        if (value != null && !(value instanceof String)) {
-            throw wrongType(name, value, "a string");
-        }
-        return (String) value;
+        return claim(name, String.class, "a string");
     }
 
     public String requiredString(String name) {
@@ -73,12 +69,9 @@ public final class TokenClaims {
      */
     @Nullable
     Instant time(String name) {
-        Object value = claims.get(name);
-        if (value == null) {
+        Number number = claim(name, Number.class, "a number of seconds since 1970");
+        if (number == null) {
             return null;
-        }
-        if (!(value instanceof Number number)) {
-            throw wrongType(name, value, "a number of seconds since 1970");
         }
         double seconds = number.doubleValue();
         if (!(Math.abs(seconds) <= MAX_EPOCH_SECONDS)) {
@@ -94,11 +87,7 @@ public final class TokenClaims {
 
     /** Returns a JSON object claim, or null if it is absent. */
     public @Nullable Map<?, ?> object(String name) {
-        Object value = claims.get(name);
-        if (value != null && !(value instanceof Map)) {
-            throw wrongType(name, value, "an object");
-        }
-        return (Map<?, ?>) value;
+        return claim(name, Map.class, "an object");
     }
 
     /**
@@ -136,6 +125,14 @@ public final class TokenClaims {
             throw TokenVerifier.malformed(name + " " + time + " is in the future (expected: no later than " + latest
                     + "); check the issuer's clock");
         }
+    }
+
+    private <T> @Nullable T claim(String name, Class<T> type, String expected) {
+        Object value = claims.get(name);
+        if (value != null && !type.isInstance(value)) {
+            throw wrongType(name, value, expected);
+        }
+        return type.cast(value);
     }
 
     private static <T> T require(@Nullable T claim, String name) {

@@ -1,12 +1,9 @@
 package io.rollcall.server.access.token;
 
 import com.nimbusds.jose.JWSAlgorithm;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * tokens, is checked against all keys for its algorithm.
  *
  * @param byKid the keys by {@code kid}, with at most {@value #MAX_CANDIDATES} per entry
- * @param byAlgorithm the keys by algorithm. Each list holds at most {@value #MAX_CANDIDATES} + 1 keys; the extra key
- *     only indicates that there are too many to try.
+ * @param byAlgorithm the keys by algorithm
  */
 public record TokenKeys(
         Map<String, List<TokenKey>> byKid, Map<JWSAlgorithm, List<TokenKey>> byAlgorithm, IgnoredKeys ignored) {
@@ -38,22 +34,9 @@ public record TokenKeys(
     /** @param keys the usable keys, of which at most {@value #MAX_CANDIDATES} may share a {@code kid} */
     static TokenKeys of(Collection<TokenKey> keys, IgnoredKeys ignored) {
         return new TokenKeys(
-                grouped(keys, TokenKey::kid, Integer.MAX_VALUE),
-                grouped(keys, TokenKey::algorithm, MAX_CANDIDATES + 1),
+                keys.stream().collect(Collectors.groupingBy(TokenKey::kid, Collectors.toUnmodifiableList())),
+                keys.stream().collect(Collectors.groupingBy(TokenKey::algorithm, Collectors.toUnmodifiableList())),
                 ignored);
-    }
-
-    private static <K> Map<K, List<TokenKey>> grouped(
-            Collection<TokenKey> keys, Function<TokenKey, K> classifier, int maxGroupSize) {
-        Map<K, List<TokenKey>> groups = new LinkedHashMap<>();
-        for (TokenKey key : keys) {
-            List<TokenKey> group = groups.computeIfAbsent(classifier.apply(key), any -> new ArrayList<>());
-            if (group.size() < maxGroupSize) {
-                group.add(key);
-            }
-        }
-        groups.replaceAll((name, group) -> List.copyOf(group));
-        return groups;
     }
 
     /** Returns the number of usable keys. */
@@ -68,7 +51,7 @@ public record TokenKeys(
 
     /**
      * Returns the keys that use the given algorithm. A list with more than {@link #MAX_CANDIDATES} entries means that
-     * there are too many keys to try on one token. Such a list may be incomplete.
+     * there are too many keys to try on one token.
      */
     List<TokenKey> forAlgorithm(JWSAlgorithm algorithm) {
         return byAlgorithm.getOrDefault(algorithm, List.of());

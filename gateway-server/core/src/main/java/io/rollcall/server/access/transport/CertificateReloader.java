@@ -61,9 +61,8 @@ public final class CertificateReloader implements Reloadable {
 
     /** Returns the paths of the certificate, its private key and, unless the gateway is the issuer, its CA. */
     public static List<Path> files(GatewayConfig config) {
-        TransportSettings settings = TransportSettings.from(config.settings());
         Stream<Path> ca = config.issuesServerCertificate() ? Stream.empty() : config.get(Setting.TLS_CA).stream();
-        return Stream.concat(Stream.of(settings.tlsCertificate(), settings.tlsKey()), ca)
+        return Stream.concat(Stream.of(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)), ca)
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.access.transport;
 
+import com.google.common.collect.Lists;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -29,9 +30,7 @@ public final class GrpcServers {
                 .addTransportFilter(OutOfMemoryGuard.around(connectionFilter))
                 .addServices(services.stream().map(DeferredParsing::of).toList());
         // gRPC runs interceptors in the reverse of the order in which they were added.
-        for (int i = outermostFirst.size() - 1; i >= 0; i--) {
-            builder.intercept(outermostFirst.get(i));
-        }
+        Lists.reverse(outermostFirst).forEach(builder::intercept);
         return builder.build();
     }
 

@@ -103,10 +103,7 @@ final class HandshakeFailureReporter {
     void notHttp2(String address) {
         report(
                 new HandshakeFailure(
-                        Reason.NO_HTTP2,
-                        address,
-                        "the client did not negotiate HTTP/2 (ALPN protocol h2, RFC 7301)",
-                        null),
+                        Reason.NO_HTTP2, address, "the client did not negotiate HTTP/2 (ALPN protocol h2, RFC 7301)"),
                 false);
     }
 
@@ -134,15 +131,13 @@ final class HandshakeFailureReporter {
                         isProxyHeader
                                 ? "expected TLS but received a PROXY header (if this address is a load balancer,"
                                         + " add the address to proxy-protocol-from)"
-                                : "expected TLS but received plaintext",
-                        null);
+                                : "expected TLS but received plaintext");
             }
             if (throwable instanceof HAProxyProtocolException) {
                 return new HandshakeFailure(
                         Reason.PROXY_HEADER,
                         address,
-                        "expected a PROXY header, because this address is listed in proxy-protocol-from",
-                        null);
+                        "expected a PROXY header, because this address is listed in proxy-protocol-from");
             }
             if (throwable instanceof SslHandshakeTimeoutException) {
                 return timeout(address, receivedData);
@@ -154,7 +149,7 @@ final class HandshakeFailureReporter {
                 String errorText = matcher.group(1);
                 Reason reason = reason(errorText);
                 return new HandshakeFailure(
-                        reason, address, "TLS: " + errorText.toLowerCase(Locale.ROOT) + hint(errorText, reason), null);
+                        reason, address, "TLS: " + errorText.toLowerCase(Locale.ROOT) + hint(errorText, reason));
             }
         }
         if (closedLocally) {
@@ -165,8 +160,7 @@ final class HandshakeFailureReporter {
         return new HandshakeFailure(
                 isClosed ? Reason.CLOSED : Reason.OTHER,
                 address,
-                isClosed ? "the client closed the connection" : cause.getClass().getSimpleName(),
-                null);
+                isClosed ? "the client closed the connection" : cause.getClass().getSimpleName());
     }
 
     private static boolean isReset(Throwable throwable) {
@@ -177,7 +171,7 @@ final class HandshakeFailureReporter {
 
     private static HandshakeFailure timeout(String address, boolean receivedData) {
         return new HandshakeFailure(
-                Reason.TIMEOUT, address, receivedData ? "the handshake timed out" : "the client sent nothing", null);
+                Reason.TIMEOUT, address, receivedData ? "the handshake timed out" : "the client sent nothing");
     }
 
     /** Returns a hint that explains a BoringSSL error code, or an empty string if there is none. */

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reports the keys that the gateway ignores in a namespace's JWKS (JSON Web Key Set). The set of ignored keys is logged
@@ -34,25 +35,13 @@ final class KeySetReporter {
         IgnoredKeys ignored = keys.ignored();
         boolean isNew = !ignored.equals(lastReported.put(namespace, ignored));
         if (isNew && ignored.count() > 0) {
-            if (ignored.worst() == Cause.OTHER_USE) {
-                log.atInfo()
-                        .addKeyValue("namespace", namespace)
-                        .log(
-                                "The JWKS of namespace {} has {} usable key(s) and {} key(s) not meant for signing tokens [{}]",
-                                namespace,
-                                keys.count(),
-                                ignored.count(),
-                                ignored);
-            } else {
-                log.atWarn()
-                        .addKeyValue("namespace", namespace)
-                        .log(
-                                "The JWKS of namespace {} has {} usable key(s); the gateway ignores {} other key(s): [{}]",
-                                namespace,
-                                keys.count(),
-                                ignored.count(),
-                                ignored);
-            }
+            boolean isExpected = ignored.worst() == Cause.OTHER_USE;
+            String message = isExpected
+                    ? "The JWKS of namespace {} has {} usable key(s) and {} key(s) not meant for signing tokens [{}]"
+                    : "The JWKS of namespace {} has {} usable key(s); the gateway ignores {} other key(s): [{}]";
+            log.atLevel(isExpected ? Level.INFO : Level.WARN)
+                    .addKeyValue("namespace", namespace)
+                    .log(message, namespace, keys.count(), ignored.count(), ignored);
             listener.keysIgnored(namespace, keys.count(), ignored.count(), ignored.describe());
         }
         updateAlarm(Subject.of(AlarmType.KEY_SET, namespace), keys);

@@ -2,7 +2,6 @@ package io.rollcall.server.api.enroll;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
-import io.javalin.http.HttpStatus;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.ClientLimits;
 import io.rollcall.server.access.https.HttpsConnector;
@@ -11,15 +10,12 @@ import io.rollcall.server.access.https.PemIdentity;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens {@code enroll-port} if the gateway has a master key. All clients of this port are unauthenticated, so they have
@@ -27,7 +23,6 @@ import org.slf4j.LoggerFactory;
  * connection has one request at a time.
  */
 public final class EnrollPort implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(EnrollPort.class);
     private static final int MAX_REQUEST_BYTES = 16 * 1024;
 
     private final String host;
@@ -47,24 +42,13 @@ public final class EnrollPort implements AutoCloseable {
         SslContextFactory.Server tls =
                 HttpsConnector.tls(PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)));
         Javalin server = Javalin.create(javalin -> {
-            javalin.startup.showJavalinBanner = false;
-            javalin.startup.showOldJavalinVersionWarning = false;
-            javalin.router.javaLangErrorHandler((response, error) -> {
-                OutOfMemory.exitOrRefuse(error);
-                log.error("An enrollment request failed with an internal error", error);
-                response.setStatus(HttpStatus.INTERNAL_SERVER_ERROR.getCode());
-            });
-            HttpsServer.configure(
-                    javalin,
-                    host,
-                    configuredPort,
-                    config.balancersOf("enroll"),
-                    tls,
-                    MAX_REQUEST_BYTES,
-                    request -> Requester.ANONYMOUS,
-                    ClientLimits.defaults(),
-                    Ticker.systemTicker(),
-                    HttpVersion.HTTP_1_1);
+            new HttpsServer(host, configuredPort, config.balancersOf("enroll"), tls, HttpVersion.HTTP_1_1)
+                    .configure(
+                            javalin,
+                            MAX_REQUEST_BYTES,
+                            request -> Requester.ANONYMOUS,
+                            ClientLimits.defaults(),
+                            Ticker.systemTicker());
             new EnrollmentRoutes(enrollment.issuing().orElseThrow()).register(javalin.routes);
         });
         listening = Optional.of(new Listening(server, tls));

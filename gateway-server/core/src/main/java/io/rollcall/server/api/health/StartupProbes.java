@@ -9,8 +9,10 @@ import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import java.io.IOException;
+import java.security.KeyStore;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -29,15 +31,10 @@ final class StartupProbes implements AutoCloseable {
     StartupProbes(GatewayConfig config) throws IOException {
         String host = config.get(Setting.HOST);
         int port = config.get(Setting.CONSOLE_PORT);
-        server = HttpsServer.create(
-                host,
-                port,
-                config.balancersOf("console"),
-                HttpsConnector.tls(PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY))),
-                new ProbeHandler(),
-                request -> Requester.PROBE,
-                ClientLimits.defaults(),
-                Ticker.systemTicker());
+        KeyStore identity = PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+        server = new HttpsServer(
+                        host, port, config.balancersOf("console"), HttpsConnector.tls(identity), HttpVersion.HTTP_2)
+                .create(new ProbeHandler(), request -> Requester.PROBE, ClientLimits.defaults(), Ticker.systemTicker());
         try {
             server.start();
         } catch (Exception e) {

@@ -92,12 +92,12 @@ class AuthenticatorTest {
     @Test
     void aChainAndHeader_yieldTheCallerAndItsAuditIdentity() {
         Authentication node = authenticate(open(alpha.node(1)), bearer(alpha.node(1)));
-        assertThat(node.caller()).hasToString("alpha/node/1");
+        assertThat(node.identity().caller()).hasToString("alpha/node/1");
         assertThat(node.identity().id()).isEqualTo(alpha.name().node(1));
         assertThat(node.identity().address()).isEqualTo(ADDRESS);
         assertThat(node.identity().tokenId()).isNotEmpty();
         Authentication operator = authenticate(open(alpha.operator()), bearer(alpha.operator()));
-        assertThat(operator.caller()).hasToString("alpha/operator/admin");
+        assertThat(operator.identity().caller()).hasToString("alpha/operator/admin");
         assertThat(listener.events()).hasSize(4).contains("connected");
     }
 
@@ -129,7 +129,7 @@ class AuthenticatorTest {
     @Test
     void certificateOnlyAuthentication_hasNoTokenId() {
         Authentication identified = authenticator.identify(open(alpha.node(1)));
-        assertThat(identified.caller()).hasToString("alpha/node/1");
+        assertThat(identified.identity().caller()).hasToString("alpha/node/1");
         assertThat(identified.identity().tokenId()).isEmpty();
         authenticator.requireStillValid(identified);
     }
@@ -154,7 +154,7 @@ class AuthenticatorTest {
         assertRefused(Refusal.TOKEN_MALFORMED, () -> authenticate(connection, validHeader, validHeader));
         assertRefused(Refusal.TOKEN_MALFORMED, () -> authenticate(connection, "Basic cm9sbDpjYWxs"));
         assertRefused(Refusal.TOKEN_INVALID, () -> authenticate(connection, bearer(beta.node(1))));
-        assertThat(authenticate(connection, validHeader).caller()).hasToString("alpha/node/1");
+        assertThat(authenticate(connection, validHeader).identity().caller()).hasToString("alpha/node/1");
         assertThat(disconnects).isEmpty();
     }
 
