@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Executes user actions, each only after it has been recorded in the audit log. An executed action is always recorded,
@@ -134,9 +135,7 @@ public final class AuditedActions {
         try {
             audit.recordAction(user, address, userAction);
         } catch (IOException e) {
-            log.atError()
-                    .addKeyValue("namespace", userAction.namespace())
-                    .addKeyValue("node", userAction.node())
+            withFields(log.atError(), userAction)
                     .setCause(e)
                     .log(
                             "User {} could not perform {} because the audit log cannot be written",
@@ -149,17 +148,13 @@ public final class AuditedActions {
         try {
             T result = action.execute();
             isDone = true;
-            log.atInfo()
-                    .addKeyValue("namespace", userAction.namespace())
-                    .addKeyValue("node", userAction.node())
-                    .log("User {} performed {}: {}", user, userAction.name(), userAction.details());
+            String details = userAction.details().isEmpty() ? "" : ": " + userAction.details();
+            withFields(log.atInfo(), userAction).log("User {} performed {}{}", user, userAction.name(), details);
             return result;
         } catch (WriteConflictException e) {
             throw new ConflictResponse(WriteConflictException.MESSAGE);
         } catch (IOException e) {
-            log.atError()
-                    .addKeyValue("namespace", userAction.namespace())
-                    .addKeyValue("node", userAction.node())
+            withFields(log.atError(), userAction)
                     .setCause(e)
                     .log("The store did not confirm the action {} of user {}", userAction.name(), user);
             throw new ServiceUnavailableResponse(
@@ -170,5 +165,9 @@ public final class AuditedActions {
                 audit.actionRefused(user, address, userAction, RefusalReason.FAILED);
             }
         }
+    }
+
+    private static LoggingEventBuilder withFields(LoggingEventBuilder entry, UserAction action) {
+        return entry.addKeyValue("namespace", action.namespace()).addKeyValue("node", action.node());
     }
 }

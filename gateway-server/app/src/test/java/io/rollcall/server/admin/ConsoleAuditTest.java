@@ -2,11 +2,17 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.rollcall.server.admin.page.AuditedActions;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests what the console writes to the audit log, and that it refuses actions that cannot be audited. */
 class ConsoleAuditTest extends GatewayConsoleTest {
@@ -69,6 +75,26 @@ class ConsoleAuditTest extends GatewayConsoleTest {
                         "action refused: admin from " + ADDRESS + ": change-password: WRONG_PASSWORD",
                         "action: admin from " + ADDRESS + ": change-password");
         assertThat(fixture.newBrowser().signIn(NEW_PASSWORD).statusCode()).isEqualTo(303);
+    }
+
+    @Test
+    void actionWithoutDetails_isLoggedWithoutAColon() throws Exception {
+        Browser browser = fixture.signedIn();
+        Logger logger = (Logger) LoggerFactory.getLogger(AuditedActions.class);
+        ListAppender<ILoggingEvent> appender = new ListAppender<>();
+        appender.start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(appender);
+        try {
+            changePassword(browser, fixture.password());
+        } finally {
+            logger.detachAppender(appender);
+            logger.setLevel(null);
+        }
+
+        assertThat(appender.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .contains("User admin performed change-password");
     }
 
     @Test
