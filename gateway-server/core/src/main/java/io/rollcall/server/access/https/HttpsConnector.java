@@ -115,12 +115,7 @@ public final class HttpsConnector {
         }
     }
 
-    /**
-     * Creates an HTTPS connector. The caller must add the connector to the server.
-     *
-     * @param balancers the addresses from which a PROXY protocol header is accepted
-     * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
-     */
+    /** Creates an HTTPS connector. The caller must add the connector to the server. */
     static ServerConnector create(
             Server server, HttpConfiguration defaults, HttpsServer settings, ConnectionLimiter connections) {
         HttpConfiguration http = new HttpConfiguration(defaults);
