@@ -1,5 +1,8 @@
 package io.rollcall.bench;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.math.Quantiles;
 import com.google.common.math.Stats;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,8 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 
 /**
  * Compares several servers over several rounds. Each round measures the servers one after another, in the reverse order
@@ -19,7 +20,7 @@ import java.util.Set;
  * between their results remain stable.
  */
 final class Comparison {
-    static final int ROUNDS = 6;
+    private static final int ROUNDS = 6;
 
     /**
      * How often to warm up the servers in turn. There are many short passes, because the load generator is cold at
@@ -27,100 +28,90 @@ final class Comparison {
      */
     private static final int WARM_UP_PASSES = 12;
 
-    /** A suffix for a table's title that explains how the values were aggregated. */
-    static final String TITLE_SUFFIX =
-            " (medians of " + ROUNDS + " rounds; each ratio is followed by its range over those rounds)";
+    private final Map<String, Measurement> measurements = new LinkedHashMap<>();
 
-    private final Map<String, List<Double>> samples = new LinkedHashMap<>();
+    /** The samples of each metric, by server. */
+    private final Map<String, ListMultimap<String, Double>> metrics = new LinkedHashMap<>();
 
-    /** Measures one value on one server. */
+    /** Measures one server for one round. */
     interface Measurement {
-        double measure() throws Exception;
+        void measure(Samples samples) throws Exception;
+    }
+
+    /** Collects the results of one server. */
+    interface Samples {
+        /** Ignores the results of a warm-up. */
+        Samples DISCARDED = (metric, value) -> {};
+
+        void add(String metric, double value);
     }
 
     /** Puts load on one server for the given time. */
-    interface WarmUp<T> {
-        void run(T server, Duration time) throws IOException, InterruptedException;
+    interface WarmUp {
+        void run(Target target, Duration time) throws IOException, InterruptedException;
     }
 
-    /** Warms up the servers in turn, until each has been offered the given total time. */
-    static <T> void warmUp(Collection<T> servers, Duration total, WarmUp<T> warmUp)
+    /** Warms up the servers in turn: a JVM for the given total time, and etcd for a fifth of it. */
+    static void warmUp(Collection<Target> targets, Duration total, WarmUp warmUp)
             throws IOException, InterruptedException {
+        Duration time = total.dividedBy(WARM_UP_PASSES);
         for (int pass = 0; pass < WARM_UP_PASSES; pass++) {
-            for (T server : servers) {
-                warmUp.run(server, total.dividedBy(WARM_UP_PASSES));
+            for (Target target : targets) {
+                warmUp.run(target, target.isEtcd() ? time.dividedBy(5) : time);
             }
         }
     }
 
-    /**
-     * Measures each server once per round. The order of the servers is reversed after each round, so that no server
-     * always goes first.
-     */
-    static Comparison of(Map<String, Measurement> servers) throws Exception {
-        return of(servers, ROUNDS);
+    void add(String server, Measurement measurement) {
+        measurements.put(server, measurement);
     }
 
-    static Comparison of(Map<String, Measurement> servers, int rounds) throws Exception {
-        Comparison comparison = new Comparison();
-        List<Map.Entry<String, Measurement>> order = new ArrayList<>(servers.entrySet());
+    /** Returns a server's collector, which also accepts values that are measured only once, outside the rounds. */
+    Samples samplesOf(String server) {
+        return (metric, value) -> metrics.computeIfAbsent(metric, name -> LinkedListMultimap.create())
+                .put(server, value);
+    }
+
+    Comparison run() throws Exception {
+        return run(ROUNDS);
+    }
+
+    Comparison run(int rounds) throws Exception {
+        List<Map.Entry<String, Measurement>> order = new ArrayList<>(measurements.entrySet());
         for (int round = 0; round < rounds; round++) {
             for (Map.Entry<String, Measurement> server : order) {
-                comparison.add(server.getKey(), server.getValue().measure());
+                server.getValue().measure(samplesOf(server.getKey()));
             }
             Collections.reverse(order);
         }
-        return comparison;
+        return this;
     }
 
-    /**
-     * Records one sample for a server. Benchmarks call this directly to collect a second metric, such as CPU time,
-     * during a measurement.
-     */
-    void add(String server, double sample) {
-        samples.computeIfAbsent(server, name -> new ArrayList<>()).add(sample);
+    /** Prints a row for each metric and server. Unlike the median, the mean includes costs that arise in few rounds. */
+    void print(String title) {
+        Table table = new Table(title, "metric", "server", "rounds", "median", "mean", "gateway / row (range)");
+        metrics.forEach((metric, samples) -> {
+            for (String server : samples.keySet()) {
+                List<Double> values = samples.get(server);
+                boolean hasRatio = !server.equals(Build.GATEWAY) && !values.contains(0.0);
+                String ratio = hasRatio ? ratio(samples.get(Build.GATEWAY), values) : "";
+                table.row(metric, server, values.size(), median(values), Stats.meanOf(values), ratio);
+            }
+        });
+        System.out.print(table);
     }
 
-    Set<String> servers() {
-        return samples.keySet();
-    }
-
-    double median(String server) {
-        return medianOf(samplesOf(server));
-    }
-
-    /** Unlike the median, the mean includes costs that arise in only a few rounds. */
-    double mean(String server) {
-        return Stats.meanOf(samplesOf(server));
-    }
-
-    /**
-     * Returns the ratio of the gateway's results to the given server's results, or an empty string if the given server
-     * is the gateway itself.
-     */
-    String gatewayRatio(String server) {
-        return server.equals(Build.GATEWAY) ? "" : ratio(Build.GATEWAY, server);
-    }
-
-    /**
-     * Divides the result of {@code server} by the result of {@code other} for each round. Returns the median of these
-     * ratios, followed by their minimum and maximum, for example {@code 1.03 (0.89–1.29)}.
-     */
-    String ratio(String server, String other) {
+    /** Returns the median and the range of the rounds' ratios, for example {@code 1.03 (0.89–1.29)}. */
+    private static String ratio(List<Double> gateway, List<Double> other) {
         List<Double> ratios = new ArrayList<>();
-        for (int round = 0; round < samplesOf(server).size(); round++) {
-            ratios.add(samplesOf(server).get(round) / samplesOf(other).get(round));
+        for (int round = 0; round < gateway.size(); round++) {
+            ratios.add(gateway.get(round) / other.get(round));
         }
         return String.format(
-                Locale.ROOT, "%.2f (%.2f–%.2f)", medianOf(ratios), Collections.min(ratios), Collections.max(ratios));
+                Locale.ROOT, "%.2f (%.2f–%.2f)", median(ratios), Collections.min(ratios), Collections.max(ratios));
     }
 
-    private List<Double> samplesOf(String server) {
-        return Objects.requireNonNull(samples.get(server), server);
-    }
-
-    private static double medianOf(List<Double> values) {
-        List<Double> sorted = values.stream().sorted().toList();
-        return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+    private static double median(List<Double> values) {
+        return Quantiles.median().compute(values);
     }
 }

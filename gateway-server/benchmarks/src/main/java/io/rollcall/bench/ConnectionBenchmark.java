@@ -1,13 +1,13 @@
 package io.rollcall.bench;
 
-import com.google.common.io.Closer;
+import io.rollcall.bench.Comparison.Samples;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,90 +22,41 @@ import java.util.stream.Stream;
  * a full TLS handshake with a certificate that the server has seen before, sends one heartbeat, and disconnects.
  * Meanwhile, a node of another tenant sends heartbeats on a connection that stays open.
  */
-final class ConnectionBenchmark {
+record ConnectionBenchmark(Testbed testbed) {
     private static final int NODES = 2_000;
     private static final int CONCURRENT = 256;
     private static final Duration WARM_UP = Duration.ofSeconds(30);
     private static final Duration MEASUREMENT_TIME = Duration.ofSeconds(4);
 
-    private final Comparison p99 = new Comparison();
-    private final List<Build> builds;
-    private final Path certs;
-    private final Path scratch;
-
-    ConnectionBenchmark(List<Build> builds, Path certs, Path scratch) {
-        this.builds = builds;
-        this.certs = certs;
-        this.scratch = scratch;
-    }
-
-    private record Target(String name, ServerProcess server, Fleet fleet, HeartbeatStream bystander) {}
-
-    private interface Registration {
-        Fleet register(Path certs, String namespace, int count, int port) throws IOException, InterruptedException;
-    }
-
-    Table measure() throws Exception {
-        try (Closer closer = Closer.create()) {
-            List<Target> targets = startServers(closer);
-            Comparison.warmUp(targets, WARM_UP, (target, time) -> run(target, target.server.warmUpTime(time)));
-            Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
-            for (Target target : targets) {
-                measurements.put(target.name, () -> {
-                    Result result = run(target, MEASUREMENT_TIME);
-                    p99.add(target.name, result.p99Millis);
-                    return result.cpuMicros;
-                });
-            }
-            Comparison cpu = Comparison.of(measurements);
-            Table table = new Table(
-                    "New connections to a warm server, " + CONCURRENT + " at a time" + Comparison.TITLE_SUFFIX,
-                    "server",
-                    "CPU µs per connection",
-                    "CPU time ratio (gateway / row)",
-                    "another tenant's heartbeat p99, ms",
-                    "p99 ratio (gateway / row)");
-            for (String name : measurements.keySet()) {
-                table.row(name, cpu.median(name), cpu.gatewayRatio(name), p99.median(name), p99.gatewayRatio(name));
-            }
-            return table;
+    void measure() throws Exception {
+        List<Target> targets = testbed.startGateways(NODES, Nodes.UNRESTRICTED);
+        testbed.startEtcd(NODES).ifPresent(targets::add);
+        Map<Target, Clients> clients = new HashMap<>();
+        Comparison comparison = new Comparison();
+        for (Target target : targets) {
+            Fleet fleet = Fleet.register(target);
+            IntStream.range(0, NODES).forEach(fleet::disconnect);
+            Fleet bystander = Fleet.register(testbed.connect(target.name(), target.server(), Bystander.NAMESPACE, 1));
+            Clients connected = new Clients(target.server(), fleet, bystander.openStream(0));
+            clients.put(target, connected);
+            comparison.add(target.name(), samples -> connected.run(MEASUREMENT_TIME, samples));
         }
+        Comparison.warmUp(targets, WARM_UP, (target, time) -> Objects.requireNonNull(clients.get(target))
+                .run(time, Samples.DISCARDED));
+        comparison.run().print("New connections to a warm server, " + CONCURRENT + " at a time");
     }
 
-    private List<Target> startServers(Closer closer) throws IOException, InterruptedException {
-        List<String> options = new ArrayList<>(Nodes.LONG_TIMEOUTS);
-        options.addAll(Nodes.UNLIMITED_RATES);
-        List<Target> targets = new ArrayList<>();
-        for (Build build : builds) {
-            ServerProcess gateway = ServerProcess.gateway(build, certs, scratch.resolve(build.name()), options);
-            targets.add(target(build.name(), gateway, Fleet::registerWithGateway, closer));
+    private record Clients(ServerProcess server, Fleet fleet, HeartbeatStream bystander) {
+        void run(Duration time, Samples samples) throws IOException, InterruptedException {
+            long cpu = server.cpuMicros();
+            Reconnects reconnects = new Reconnects(fleet, time);
+            CompletableFuture<?> done = CompletableFuture.allOf(
+                    Stream.generate(reconnects::next).limit(CONCURRENT).toArray(CompletableFuture<?>[]::new));
+            List<Double> millis = sendHeartbeatsUntil(done, bystander);
+            Nodes.await(done);
+            samples.add("CPU per connection, µs", (double) (server.cpuMicros() - cpu) / reconnects.count.sum());
+            samples.add("another tenant's heartbeat p99, ms", Bystander.percentile(millis, 99));
         }
-        if (Etcd.isInstalled()) {
-            targets.add(target(Etcd.NAME, Etcd.start(certs, scratch), Fleet::registerWithEtcd, closer));
-        }
-        return targets;
-    }
-
-    private Target target(String name, ServerProcess server, Registration registration, Closer closer)
-            throws IOException, InterruptedException {
-        closer.register(server);
-        Fleet fleet = closer.register(registration.register(certs, Nodes.NAMESPACE, NODES, server.port()));
-        IntStream.range(0, NODES).forEach(fleet::disconnect);
-        Fleet bystander = closer.register(registration.register(certs, Bystander.NAMESPACE, 1, server.port()));
-        return new Target(name, server, fleet, bystander.openStream(0));
-    }
-
-    private record Result(double cpuMicros, double p99Millis) {}
-
-    private static Result run(Target target, Duration time) throws IOException, InterruptedException {
-        long cpu = target.server.cpuMicros();
-        Reconnects reconnects = new Reconnects(target.fleet, time);
-        CompletableFuture<?> done = CompletableFuture.allOf(
-                Stream.generate(reconnects::next).limit(CONCURRENT).toArray(CompletableFuture<?>[]::new));
-        List<Double> millis = sendHeartbeatsUntil(done, target.bystander);
-        Nodes.await(done);
-        return new Result(
-                (double) (target.server.cpuMicros() - cpu) / reconnects.count.sum(), Bystander.percentile(millis, 99));
     }
 
     /**

@@ -1,10 +1,25 @@
 package io.rollcall.bench;
 
+import static com.google.common.util.concurrent.MoreExecutors.directExecutor;
+
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.rollcall.etcd.Event;
+import io.rollcall.etcd.LeaseGrantRequest;
+import io.rollcall.etcd.LeaseGrantResponse;
+import io.rollcall.etcd.LeaseGrpc;
+import io.rollcall.etcd.LeaseKeepAliveRequest;
+import io.rollcall.etcd.LeaseKeepAliveResponse;
+import io.rollcall.etcd.PutRequest;
+import io.rollcall.etcd.WatchCreateRequest;
+import io.rollcall.etcd.WatchGrpc;
+import io.rollcall.etcd.WatchRequest;
+import io.rollcall.etcd.WatchResponse;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.v1.RegisterNodeRequest;
@@ -25,7 +40,7 @@ import java.util.regex.Pattern;
  * <p>The server is Debian's etcd build. It runs as a single member with TLS and client certificates, and by default
  * syncs every change to disk.
  */
-final class Etcd implements RegistrationBenchmark.Registrar {
+final class Etcd implements WatchClient {
     /** The name of the etcd executable, which is also etcd's label in the result tables. */
     static final String NAME = "etcd";
 
@@ -35,8 +50,12 @@ final class Etcd implements RegistrationBenchmark.Registrar {
     static final String PREFIX = "/rollcall/";
 
     private static final int TTL_SECONDS = 600;
+    private static final long NO_LEASE = 0;
     private static final String KEYS = Nodes.NAMESPACE + "/";
     private static final String KEYS_END = Nodes.NAMESPACE + "0"; // exclusive range end: '0' follows '/' in ASCII
+
+    /** The gateway writes only in transactions, so it has no generated stub for this method. */
+    private static final MethodDescriptor<byte[], byte[]> PUT = RawMethod.of("etcdserverpb.KV/Put", RawMethod.BYTES);
 
     static boolean isInstalled() {
         String path = System.getenv().getOrDefault("PATH", "");
@@ -107,42 +126,66 @@ final class Etcd implements RegistrationBenchmark.Registrar {
     }
 
     /** Registers a node in etcd. Returns a future that completes with the node's lease ID. */
-    @Override
-    public ListenableFuture<Long> register(ManagedChannel channel, int node) {
+    static ListenableFuture<Long> register(ManagedChannel channel, int node) {
         RegisterNodeRequest registration = Nodes.registration(node).build();
-        return Futures.transformAsync(
-                EtcdCalls.grant(channel, TTL_SECONDS),
-                granted -> {
-                    long lease = EtcdCalls.leaseOf(granted);
-                    return Futures.transform(
-                            put(channel, registration, lease), reply -> lease, MoreExecutors.directExecutor());
-                },
-                MoreExecutors.directExecutor());
+        ListenableFuture<LeaseGrantResponse> granted = LeaseGrpc.newFutureStub(channel)
+                .withExecutor(directExecutor())
+                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build());
+        return Futures.transformAsync(granted, lease -> put(channel, registration, lease.getID()), directExecutor());
     }
 
     /** Registers the nodes, and returns the requests that renew their leases. */
     static Load.Requests registerAll(Nodes nodes) throws IOException, InterruptedException {
-        Etcd etcd = new Etcd();
         List<ListenableFuture<Long>> leases = new ArrayList<>();
         nodes.register((channel, node) -> {
-            ListenableFuture<Long> lease = etcd.register(channel, node);
+            ListenableFuture<Long> lease = register(channel, node);
             leases.add(lease);
             return lease;
         });
-        return connection -> EtcdCalls.keepAlive(Objects.requireNonNull(Futures.getUnchecked(leases.get(connection))));
+        return connection -> LeaseKeepAliveRequest.newBuilder()
+                .setID(Objects.requireNonNull(Futures.getUnchecked(leases.get(connection))))
+                .build()
+                .toByteArray();
     }
 
-    /**
-     * Stores a node's registration in etcd, under a key that contains the node's ID.
-     *
-     * @param lease the lease to attach the key to, or 0 for none
-     */
-    static ListenableFuture<byte[]> put(ManagedChannel channel, RegisterNodeRequest registration, long lease) {
-        return EtcdCalls.put(channel, KEYS + registration.getNodeId(), registration.toByteString(), lease);
+    /** Returns whether a LeaseKeepAlive response has a positive TTL, which means that the lease still exists. */
+    static boolean isRenewed(byte[] reply) throws IOException {
+        return LeaseKeepAliveResponse.parseFrom(reply).getTTL() > 0;
+    }
+
+    /** Stores a registration under a key that contains the node's ID. The result completes with the given lease. */
+    private static ListenableFuture<Long> put(ManagedChannel channel, RegisterNodeRequest registration, long lease) {
+        PutRequest request = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(KEYS + registration.getNodeId()))
+                .setValue(registration.toByteString())
+                .setLease(lease)
+                .build();
+        ListenableFuture<byte[]> stored = ClientCalls.futureUnaryCall(
+                channel.newCall(PUT, CallOptions.DEFAULT.withExecutor(directExecutor())), request.toByteArray());
+        return Futures.transform(stored, reply -> lease, directExecutor());
+    }
+
+    @Override
+    public ListenableFuture<?> publish(ManagedChannel channel, int node, String rack) {
+        return put(channel, Nodes.registration(node, rack).build(), NO_LEASE);
     }
 
     /** Watches the keys of all nodes. */
-    static void watch(ManagedChannel channel, StreamObserver<byte[]> watcher) {
-        EtcdCalls.watch(channel, KEYS, KEYS_END, watcher);
+    @Override
+    public void watch(ManagedChannel channel, DeliveryRecorder deliveries) {
+        WatchCreateRequest.Builder range = WatchCreateRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(KEYS))
+                .setRangeEnd(ByteString.copyFromUtf8(KEYS_END));
+        WatchGrpc.newStub(channel)
+                .watch(deliveries.watcher(Etcd::racks))
+                .onNext(WatchRequest.newBuilder().setCreateRequest(range).build());
+    }
+
+    private static List<String> racks(WatchResponse message) throws IOException {
+        List<String> racks = new ArrayList<>();
+        for (Event event : message.getEventsList()) {
+            racks.add(RegisterNodeRequest.parseFrom(event.getKv().getValue()).getMetadataOrDefault(Nodes.RACK, ""));
+        }
+        return racks;
     }
 }

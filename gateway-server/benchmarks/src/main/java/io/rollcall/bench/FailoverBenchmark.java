@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * <p>The benchmark watches etcd to detect when the first slot is claimed. It reads the new owner's audit log to find
  * out when lease tracking started for each namespace.
  */
-final class FailoverBenchmark {
+record FailoverBenchmark(Build build, Path certs, Path scratch) {
     private static final int NODES = 100_000;
     private static final int ROUNDS = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -41,17 +41,7 @@ final class FailoverBenchmark {
     private static final List<String> NAMESPACES =
             IntStream.rangeClosed(1, 250).mapToObj(number -> "tenant-" + number).toList();
 
-    private final Build build;
-    private final Path certs;
-    private final Path scratch;
-
-    FailoverBenchmark(Build build, Path certs, Path scratch) {
-        this.build = build;
-        this.certs = certs;
-        this.scratch = scratch;
-    }
-
-    Table measure() throws Exception {
+    void measure() throws Exception {
         Table table = new Table(
                 "Failover after the owning gateway is killed with kill -9 (" + NODES + " nodes in " + NAMESPACES.size()
                         + " namespaces, single-member etcd)",
@@ -59,7 +49,7 @@ final class FailoverBenchmark {
                 "time from kill to start of takeover, ms",
                 "time from start of takeover until all namespaces are served, ms");
         if (!Etcd.isInstalled()) {
-            return table.row("skipped");
+            return;
         }
         try (Closer closer = Closer.create()) {
             int port = closer.register(Etcd.start(certs, Files.createTempDirectory(scratch, "etcd")))
@@ -92,7 +82,7 @@ final class FailoverBenchmark {
                 owner = successor;
             }
         }
-        return table;
+        System.out.print(table);
     }
 
     /**

@@ -5,7 +5,6 @@ import io.rollcall.bench.HeartbeatStream.ReplyCheck;
 import io.rollcall.v1.HeartbeatResponse;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,11 +33,12 @@ final class Fleet implements Closeable {
         this.check = check;
     }
 
-    static Fleet registerWithGateway(Path certs, String namespace, int count, int port)
-            throws IOException, InterruptedException {
-        Nodes nodes = new Nodes(count, id -> Channels.open(certs, namespace, id, port));
-        nodes.register();
-        return ofGateway(nodes);
+    static Fleet register(Target target) throws IOException, InterruptedException {
+        if (target.isEtcd()) {
+            return ofEtcd(target.nodes());
+        }
+        target.nodes().register();
+        return ofGateway(target.nodes());
     }
 
     /** @param nodes nodes that the caller registers */
@@ -46,13 +46,8 @@ final class Fleet implements Closeable {
         return new Fleet(nodes, HeartbeatBenchmark.KEEP_ALIVE, Nodes::heartbeat, Fleet::isAcknowledgment);
     }
 
-    static Fleet registerWithEtcd(Path certs, String namespace, int count, int port)
-            throws IOException, InterruptedException {
-        return ofEtcd(new Nodes(count, id -> Channels.openWithoutToken(certs, namespace, id, port)));
-    }
-
     static Fleet ofEtcd(Nodes nodes) throws IOException, InterruptedException {
-        return new Fleet(nodes, Etcd.KEEP_ALIVE, Etcd.registerAll(nodes), EtcdCalls::isRenewed);
+        return new Fleet(nodes, Etcd.KEEP_ALIVE, Etcd.registerAll(nodes), Etcd::isRenewed);
     }
 
     private static boolean isAcknowledgment(byte[] reply) throws IOException {

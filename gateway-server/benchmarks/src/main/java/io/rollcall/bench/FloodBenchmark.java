@@ -4,6 +4,7 @@ import com.google.common.io.Closer;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.rollcall.bench.Comparison.Samples;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -27,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * Measures how a flood of requests ({@link Flooder}) or of TLS handshakes ({@link HandshakeBurst}) affects another
  * tenant: its heartbeats, a connection that it opens during the flood, and the console's port.
  */
-final class FloodBenchmark {
+record FloodBenchmark(Testbed testbed) {
     private static final List<String> TIMEOUTS = List.of("--node-timeout", "6s", "--heartbeat-interval", "1s");
 
     /** The time between two requests to the console's port, and between two new connections. */
@@ -36,17 +37,7 @@ final class FloodBenchmark {
     /** The default node quota, so that the lists of the flooding tenant are as large as possible. */
     private static final int NODES = 10_000;
 
-    private final List<Build> builds;
-    private final Path certs;
-    private final Path scratch;
-    private final Comparison quietP99 = new Comparison();
-    private final Comparison p50 = new Comparison();
-    private final Comparison p99 = new Comparison();
-    private final Comparison connection = new Comparison();
-    private final Comparison console = new Comparison();
-    private final Comparison seconds = new Comparison();
-    private final Comparison answered = new Comparison();
-    private final Map<String, Integer> suspicions = new LinkedHashMap<>();
+    private static final double MEBIBYTE = 1 << 20;
 
     /** A program that prints an empty line when its flood starts, and the number of replies when it is over. */
     private record Flood(String name, Class<?> program, String argument) {
@@ -56,96 +47,65 @@ final class FloodBenchmark {
     }
 
     /** A gateway under test, with the clients of the other tenant. */
-    private record Target(ServerProcess gateway, Bystander node, HttpClient browser, long initialHeapBytes) {}
+    private record Gateway(ServerProcess server, Bystander node, HttpClient browser) {}
 
-    FloodBenchmark(List<Build> builds, Path certs, Path scratch) {
-        this.builds = builds;
-        this.certs = certs;
-        this.scratch = scratch;
-    }
-
-    Table measure() throws Exception {
-        Table table = new Table(
-                "Another tenant during a flood" + Comparison.TITLE_SUFFIX,
-                "server and flood",
-                "answered",
-                "duration, s",
-                "heartbeat p50, ms",
-                "heartbeat p99, ms",
-                "p99 without the flood, ms",
-                "slowest heartbeat, ms",
-                "ratio (gateway / row)",
-                "slowest new connection, ms",
-                "slowest console or probe, ms",
-                "rounds with a suspected node",
-                "live heap before and after, MiB");
-        measure(new Flood("lists and registrations", Flooder.class, "8"), table);
+    void measure() throws Exception {
+        measure(new Flood("lists and registrations", Flooder.class, "8"));
         for (HandshakeBurst.Kind kind : HandshakeBurst.Kind.values()) {
             String name = kind.connections + " " + kind.name().toLowerCase(Locale.ROOT) + " handshakes";
-            measure(new Flood(name, HandshakeBurst.class, kind.name()), table);
+            measure(new Flood(name, HandshakeBurst.class, kind.name()));
         }
-        return table;
     }
 
-    private void measure(Flood flood, Table table) throws Exception {
+    private void measure(Flood flood) throws Exception {
         try (Closer closer = Closer.create()) {
-            Map<String, Target> targets = new LinkedHashMap<>();
-            Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
-            for (Build build : builds) {
-                Target target = start(build, flood, closer);
+            Comparison comparison = new Comparison();
+            Map<String, Gateway> targets = new LinkedHashMap<>();
+            for (Build build : testbed.builds()) {
+                Gateway target = start(build, flood, closer);
+                comparison
+                        .samplesOf(build.name())
+                        .add("live heap before, MiB", target.server.liveHeapBytes() / MEBIBYTE);
                 if (flood.sendsRequests()) {
-                    run(flood, target, "warm-up");
+                    run(flood, target, Samples.DISCARDED);
                 }
                 targets.put(build.name(), target);
-                measurements.put(build.name(), () -> run(flood, target, build.name() + ", " + flood.name));
+                comparison.add(build.name(), samples -> run(flood, target, samples));
             }
-            Comparison slowest = Comparison.of(measurements);
-            for (Map.Entry<String, Target> target : targets.entrySet()) {
-                String name = target.getKey();
-                String label = name + ", " + flood.name;
-                table.row(
-                        label,
-                        Math.round(answered.median(label)),
-                        seconds.median(label),
-                        p50.median(label),
-                        p99.median(label),
-                        quietP99.median(label),
-                        slowest.median(name),
-                        slowest.gatewayRatio(name),
-                        connection.median(label),
-                        console.median(label),
-                        suspicions.getOrDefault(label, 0),
-                        (target.getValue().initialHeapBytes >> 20) + ", "
-                                + (target.getValue().gateway.liveHeapBytes() >> 20));
+            comparison.run();
+            for (Map.Entry<String, Gateway> target : targets.entrySet()) {
+                long heap = target.getValue().server.liveHeapBytes();
+                comparison.samplesOf(target.getKey()).add("live heap after, MiB", heap / MEBIBYTE);
             }
+            comparison.print("Another tenant during a flood of " + flood.name);
         }
     }
 
-    private Target start(Build build, Flood flood, Closer closer) throws IOException, InterruptedException {
-        Path dataDir = Files.createTempDirectory(scratch, "floods");
+    private Gateway start(Build build, Flood flood, Closer closer) throws IOException, InterruptedException {
+        Path dataDir = Files.createTempDirectory(testbed.scratch(), "floods");
         if (flood.sendsRequests()) {
             PrefilledStore.create(dataDir, NODES);
         }
         // The prefilled nodes send no heartbeats, and must not expire.
         List<String> timeouts = flood.sendsRequests() ? Nodes.LONG_TIMEOUTS : TIMEOUTS;
-        ServerProcess gateway = closer.register(ServerProcess.gateway(build, certs, dataDir, timeouts));
+        ServerProcess gateway = closer.register(ServerProcess.gateway(build, testbed.certs(), dataDir, timeouts));
         JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
-                .trustManager(certs.resolve("gateway/ca.pem").toFile())
+                .trustManager(testbed.certs().resolve("gateway/ca.pem").toFile())
                 .build();
         HttpClient browser = HttpClient.newBuilder().sslContext(tls.context()).build();
-        Bystander node = closer.register(new Bystander(certs, gateway.port()));
+        Bystander node = closer.register(new Bystander(testbed.certs(), gateway.port()));
         // The first requests load classes, which must not count as delay or as growth of the heap.
         node.register();
         requestConsoleAndProbe(gateway, browser);
-        return new Target(gateway, node, browser, gateway.liveHeapBytes());
+        return new Gateway(gateway, node, browser);
     }
 
-    /** Returns the latency of the slowest heartbeat in milliseconds. */
-    private double run(Flood flood, Target target, String label) throws Exception {
+    private void run(Flood flood, Gateway target, Samples samples) throws Exception {
         target.node.register();
-        quietP99.add(label, Bystander.percentile(target.node.sendHeartbeats(Duration.ofSeconds(4)), 99));
-        Process process = launch(flood, target.gateway);
+        List<Double> quiet = target.node.sendHeartbeats(Duration.ofSeconds(4));
+        samples.add("heartbeat p99 without the flood, ms", Bystander.percentile(quiet, 99));
+        Process process = launch(flood, target.server);
         ExecutorService pollers = Executors.newFixedThreadPool(2);
         try (BufferedReader output = process.inputReader()) {
             long revision = target.node.revision();
@@ -155,23 +115,23 @@ final class FloodBenchmark {
             started.get();
             long start = System.nanoTime();
             Future<Double> slowestConnection = pollers.submit(() -> slowest(process, () -> connect(target)));
-            Future<Double> slowestConsole = pollers.submit(
-                    () -> slowest(process, () -> requestConsoleAndProbe(target.gateway, target.browser)));
+            Future<Double> slowestConsole =
+                    pollers.submit(() -> slowest(process, () -> requestConsoleAndProbe(target.server, target.browser)));
             List<Double> millis = new ArrayList<>(target.node.sendHeartbeatsWhile(process::isAlive));
-            seconds.add(label, (System.nanoTime() - start) / 1e9);
+            samples.add("duration, s", (System.nanoTime() - start) / 1e9);
             // All sockets of the flood close when its process exits, which also causes work.
             millis.addAll(target.node.sendHeartbeats(Duration.ofSeconds(2)));
             millis.sort(null);
             if (process.waitFor() != 0) {
                 throw new IOException("the process that floods the gateway failed (see its output above)");
             }
-            suspicions.merge(label, target.node.revision() == revision ? 0 : 1, Integer::sum);
-            answered.add(label, Double.parseDouble(output.readLine()));
-            connection.add(label, slowestConnection.get());
-            console.add(label, slowestConsole.get());
-            p50.add(label, Bystander.percentile(millis, 50));
-            p99.add(label, Bystander.percentile(millis, 99));
-            return Bystander.percentile(millis, 100);
+            samples.add("rounds with a suspected node, % (see the mean)", target.node.revision() == revision ? 0 : 100);
+            samples.add("answered", Double.parseDouble(output.readLine()));
+            samples.add("slowest new connection, ms", slowestConnection.get());
+            samples.add("slowest console or probe, ms", slowestConsole.get());
+            samples.add("heartbeat p50, ms", Bystander.percentile(millis, 50));
+            samples.add("heartbeat p99, ms", Bystander.percentile(millis, 99));
+            samples.add("slowest heartbeat, ms", Bystander.percentile(millis, 100));
         } finally {
             pollers.shutdownNow();
             process.destroyForcibly();
@@ -185,8 +145,8 @@ final class FloodBenchmark {
             command.addAll(List.of("chrt", "--idle", "0"));
         }
         command.addAll(List.of(ServerProcess.JAVA, "-cp", System.getProperty("java.class.path")));
-        command.addAll(
-                List.of(flood.program.getName(), certs.toString(), Integer.toString(gateway.port()), flood.argument));
+        command.addAll(List.of(
+                flood.program.getName(), testbed.certs().toString(), Integer.toString(gateway.port()), flood.argument));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -207,8 +167,8 @@ final class FloodBenchmark {
         return slowest;
     }
 
-    private void connect(Target target) throws IOException {
-        try (Bystander newcomer = new Bystander(certs, target.gateway.port())) {
+    private void connect(Gateway target) throws IOException {
+        try (Bystander newcomer = new Bystander(testbed.certs(), target.server.port())) {
             newcomer.revision();
         }
     }

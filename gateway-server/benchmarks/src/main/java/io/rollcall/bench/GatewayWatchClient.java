@@ -9,19 +9,10 @@ import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Publishes changes on a gateway by registering nodes, and receives the changes with WatchNodes. */
-final class GatewayWatchClient implements WatchedServer.WatchClient {
-    static WatchedServer start(Build build, Path certs, Path dataDir, WatchedServer.Workload workload)
-            throws IOException {
-        List<String> options = new ArrayList<>(Nodes.LONG_TIMEOUTS);
-        options.addAll(Nodes.UNLIMITED_RATES);
-        ServerProcess gateway = ServerProcess.gateway(build, certs, dataDir, options);
-        Nodes nodes = new Nodes(certs, gateway.port(), workload.connections());
-        return new WatchedServer(gateway, nodes, new GatewayWatchClient(), workload);
-    }
+final class GatewayWatchClient implements WatchClient {
 
     /**
      * Makes one change on the gateway, and returns the watch message that reports the change. No other client may make

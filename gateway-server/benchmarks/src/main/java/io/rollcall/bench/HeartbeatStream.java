@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class HeartbeatStream {
     private final ClientCall<byte[], byte[]> call;
     private final byte[] request;
+    private final ReplyCheck check;
     private final CompletableFuture<Status> closed = new CompletableFuture<>();
     private final Queue<CompletableFuture<Void>> unanswered = new ConcurrentLinkedQueue<>();
 
@@ -26,10 +27,11 @@ final class HeartbeatStream {
     /** Opens the stream as soon as the channel has connected. */
     HeartbeatStream(ManagedChannel channel, String method, byte[] request, ReplyCheck check) {
         this.request = request;
+        this.check = check;
         call = channel.newCall(
                 RawMethod.of(method, RawMethod.BYTES),
                 CallOptions.DEFAULT.withWaitForReady().withExecutor(MoreExecutors.directExecutor()));
-        call.start(new Replies(check), new Metadata());
+        call.start(new Replies(), new Metadata());
     }
 
     /** Sends a heartbeat. The result fails if the stream closes first, or if the reply is not an acknowledgment. */
@@ -54,11 +56,6 @@ final class HeartbeatStream {
     }
 
     private final class Replies extends ClientCall.Listener<byte[]> {
-        private final ReplyCheck check;
-
-        Replies(ReplyCheck check) {
-            this.check = check;
-        }
 
         @Override
         public void onMessage(byte[] reply) {

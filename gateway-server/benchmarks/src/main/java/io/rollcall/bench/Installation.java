@@ -150,17 +150,10 @@ final class Installation {
                 .type(new JOSEObjectType("rollcall-enroll+jwt"))
                 .jwk(new ECKey.Builder(Curve.P_256, (ECPublicKey) key.getPublic()).build())
                 .build();
-        JWSObject request = new JWSObject(
-                header,
-                new Payload(Map.of(
-                        "aud",
-                        "rollcall-enrollment",
-                        "namespace",
-                        namespace,
-                        "iat",
-                        Instant.now().getEpochSecond(),
-                        proof,
-                        value)));
+        long now = Instant.now().getEpochSecond();
+        Map<String, Object> claims =
+                Map.of("aud", "rollcall-enrollment", "namespace", namespace, "iat", now, proof, value);
+        JWSObject request = new JWSObject(header, new Payload(claims));
         request.sign(new ECDSASigner((ECPrivateKey) key.getPrivate()));
         return post(enrollPort, "/v1/enroll", "", request.serialize());
     }

@@ -6,14 +6,18 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,20 +26,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests are encoded in advance and replies are not parsed, because the client shares the CPU with the server.
  */
-final class Load implements AutoCloseable {
-    private static final long TICK_MILLIS = 10;
+final class Load implements Closeable {
     private static final Duration RAMP_UP = Duration.ofMillis(300);
     private static final Duration MEASUREMENT_TIME = Duration.ofMillis(1_500);
 
     private final LongAdder replyCount = new LongAdder();
     private final AtomicReference<@Nullable Status> failure = new AtomicReference<>();
-    private final @Nullable ScheduledExecutorService scheduler;
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private volatile boolean isClosed;
     private int nextConnection;
 
-    private Load(@Nullable ScheduledExecutorService scheduler) {
-        this.scheduler = scheduler;
-    }
+    private Load() {}
 
     /** Supplies the encoded request for each connection. */
     interface Requests {
@@ -48,7 +49,7 @@ final class Load implements AutoCloseable {
      * one completes. For a streaming method, each connection has one stream with {@code inFlight} outstanding messages.
      */
     static Load closedLoop(List<ManagedChannel> channels, String method, Requests requests, int inFlight) {
-        Load load = new Load(null);
+        Load load = new Load();
         MethodDescriptor<byte[], Integer> descriptor = RawMethod.of(method, RawMethod.LENGTH);
         for (int i = 0; i < channels.size(); i++) {
             if (RawMethod.isStreaming(method)) {
@@ -67,23 +68,30 @@ final class Load implements AutoCloseable {
      * waiting for replies.
      */
     static Load paced(List<ManagedChannel> channels, String method, Requests requests, int perSecond) {
-        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-        Load load = new Load(scheduler);
+        Load load = new Load();
         MethodDescriptor<byte[], Integer> descriptor = RawMethod.of(method, RawMethod.LENGTH);
-        long callsPerTick = Math.max(1, perSecond * TICK_MILLIS / 1000);
-        long period = TimeUnit.SECONDS.toMicros(1) * callsPerTick / perSecond;
-        scheduler.scheduleAtFixedRate(
-                () -> {
-                    for (int i = 0; i < callsPerTick; i++) {
-                        int connection = load.nextConnection++ % channels.size();
-                        load.new UnaryCaller(channels.get(connection), descriptor, requests.of(connection), false)
-                                .call();
-                    }
-                },
-                0,
-                period,
-                TimeUnit.MICROSECONDS);
+        Runnable call = () -> {
+            int connection = load.nextConnection++ % channels.size();
+            load.new UnaryCaller(channels.get(connection), descriptor, requests.of(connection), false).call();
+        };
+        load.scheduler.scheduleAtFixedRate(call, 0, 1_000_000 / perSecond, TimeUnit.MICROSECONDS);
         return load;
+    }
+
+    /** Warms up the servers, and compares their CPU time per reply under the load that the suppliers start. */
+    static Comparison compare(Map<Target, Supplier<Load>> loads, Duration warmUp) throws Exception {
+        Comparison.warmUp(loads.keySet(), warmUp, (target, time) -> {
+            try (Load load = Objects.requireNonNull(loads.get(target)).get()) {
+                load.run(time);
+            }
+        });
+        Comparison comparison = new Comparison();
+        loads.forEach((target, supplier) -> comparison.add(target.name(), samples -> {
+            try (Load load = supplier.get()) {
+                samples.add("CPU per reply, µs", load.cpuMicros(target.server()));
+            }
+        }));
+        return comparison.run();
     }
 
     /**
@@ -91,7 +99,7 @@ final class Load implements AutoCloseable {
      *
      * @throws IOException if a call failed
      */
-    double cpuMicros(ServerProcess server) throws IOException, InterruptedException {
+    private double cpuMicros(ServerProcess server) throws IOException, InterruptedException {
         run(RAMP_UP);
         long replies = replyCount.sum();
         long cpu = server.cpuMicros();
@@ -104,7 +112,7 @@ final class Load implements AutoCloseable {
      *
      * @throws IOException if a call failed
      */
-    void run(Duration time) throws IOException, InterruptedException {
+    private void run(Duration time) throws IOException, InterruptedException {
         Thread.sleep(time.toMillis());
         requireSuccess();
     }
@@ -120,9 +128,7 @@ final class Load implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        if (scheduler != null) {
-            scheduler.shutdownNow();
-        }
+        scheduler.shutdownNow();
     }
 
     private void recordFailure(Status status) {

@@ -2,17 +2,16 @@ package io.rollcall.bench;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import com.google.common.io.Closer;
+import com.google.common.io.MoreFiles;
 import io.rollcall.server.access.transport.TlsLibrary;
 import io.rollcall.server.base.threads.Program;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Runs the benchmarks, and prints each table as soon as it is complete. {@code scripts/bench} starts this program. */
@@ -70,40 +69,33 @@ public final class Main {
             System.out.printf(Locale.ROOT, "%n==> %s%n", name);
             long start = System.nanoTime();
             Path scratch = Files.createTempDirectory(Path.of(arguments[1]), name);
-            try {
-                System.out.print(measure(name, builds, Path.of(arguments[0]), scratch));
+            try (Closer closer = Closer.create()) {
+                measure(name, new Testbed(builds, Path.of(arguments[0]), scratch, closer));
             } finally {
-                delete(scratch);
+                MoreFiles.deleteRecursively(scratch);
             }
             System.out.printf(Locale.ROOT, "%s took %.0f s%n", name, (System.nanoTime() - start) / 1e9);
         }
     }
 
-    private static Table measure(String name, List<Build> builds, Path certs, Path scratch) throws Exception {
-        return switch (name) {
-            case "heartbeats" -> new HeartbeatBenchmark(builds, certs, scratch).measure();
-            case "lists" -> new ListBenchmark(builds, certs, scratch).measure();
-            case "registrations" -> new RegistrationBenchmark(builds, certs, scratch).measure();
-            case "watches" -> new WatchBenchmark(builds, certs, scratch).measure();
-            case "starts" -> new StartupBenchmark(builds, certs, scratch).measure();
-            case "restarts" -> new RestartBenchmark(builds, certs, scratch).measure();
-            case "connections" -> new ConnectionBenchmark(builds, certs, scratch).measure();
-            case "memory" -> new MemoryBenchmark(builds, certs, scratch).measure();
-            case "scale" -> new ScaleBenchmark().measure(builds, certs, scratch);
-            case "failover" -> new FailoverBenchmark(builds.get(0), certs, scratch).measure();
-            case "floods" -> new FloodBenchmark(builds, certs, scratch).measure();
-            case "renewals" -> new RenewalBenchmark(builds, scratch).measure();
-            case "commands" -> new CommandBenchmark(builds, scratch).measure();
-            case "namespaces" -> new NamespaceBenchmark(builds, certs, scratch).measure();
+    private static void measure(String name, Testbed testbed) throws Exception {
+        switch (name) {
+            case "heartbeats" -> new HeartbeatBenchmark(testbed).measure();
+            case "lists" -> new ListBenchmark(testbed).measure();
+            case "registrations" -> new RegistrationBenchmark(testbed).measure();
+            case "watches" -> new WatchBenchmark(testbed).measure();
+            case "starts" -> new StartupBenchmark(testbed).measure();
+            case "restarts" -> new RestartBenchmark(testbed).measure();
+            case "connections" -> new ConnectionBenchmark(testbed).measure();
+            case "memory" -> new MemoryBenchmark(testbed).measure();
+            case "scale" -> new ScaleBenchmark(testbed).measure();
+            case "failover" ->
+                new FailoverBenchmark(testbed.builds().get(0), testbed.certs(), testbed.scratch()).measure();
+            case "floods" -> new FloodBenchmark(testbed).measure();
+            case "renewals" -> new RenewalBenchmark(testbed).measure();
+            case "commands" -> new CommandBenchmark(testbed).measure();
+            case "namespaces" -> new NamespaceBenchmark(testbed).measure();
             default -> throw new IllegalArgumentException("unknown benchmark " + name);
-        };
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

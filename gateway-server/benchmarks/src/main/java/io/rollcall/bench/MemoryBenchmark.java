@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
+import io.rollcall.bench.Comparison.Samples;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetNodesRequest;
@@ -12,16 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Measures the live heap per registered node (after all nodes have been listed once), the live heap per idle
  * connection, and the resident memory of an idle server. {@link RestartBenchmark} measures the resident memory of a
  * server with many connections.
  */
-final class MemoryBenchmark {
+record MemoryBenchmark(Testbed testbed) {
     private static final int NODES = 100_000;
     private static final Duration IDLE_TIME = Duration.ofSeconds(3);
     private static final String PER_CONNECTION = "heap per idle connection, bytes";
@@ -36,77 +35,49 @@ final class MemoryBenchmark {
     private static final MethodDescriptor<byte[], Integer> HEALTH_CHECK =
             RawMethod.of("GatewayService/HealthCheck", RawMethod.LENGTH);
 
-    private final List<Build> builds;
-    private final Path certs;
-    private final Path scratch;
-
-    MemoryBenchmark(List<Build> builds, Path certs, Path scratch) {
-        this.builds = builds;
-        this.certs = certs;
-        this.scratch = scratch;
-    }
-
-    Table measure() throws Exception {
-        Table table = new Table(
-                "Memory use (heap measured after full garbage collections)",
-                "metric",
-                "server",
-                "value",
-                "ratio (gateway / row)");
+    void measure() throws Exception {
+        Comparison comparison = new Comparison();
         Path empty = createStore(0);
         Path filled = createStore(NODES);
-        for (Build build : builds) {
+        for (Build build : testbed.builds()) {
             long bytes = heapAfterListing(build, filled, NODES) - heapAfterListing(build, empty, 0);
-            table.row("heap per node, bytes", build.name(), bytes / NODES);
-        }
-        for (Build build : builds) {
-            try (ServerProcess gateway =
-                    ServerProcess.gateway(build, certs, scratch.resolve(build.name()), List.of())) {
-                table.row(PER_CONNECTION, build.name(), heapPerConnection(gateway));
+            Samples once = comparison.samplesOf(build.name());
+            once.add("heap per node, bytes", (double) bytes / NODES);
+            comparison.add(build.name(), residentWhenIdle(() -> testbed.launch(build, List.of())));
+            try (ServerProcess gateway = testbed.launch(build, List.of())) {
+                once.add(PER_CONNECTION, heapPerConnection(gateway));
             }
         }
         // Measure the minimal gRPC server as well, to show how much memory gRPC, Netty and TLS need without the
         // gateway's code.
-        try (ServerProcess ceiling = ServerProcess.ceiling(certs, 1)) {
-            table.row(PER_CONNECTION, CeilingServer.NAME, heapPerConnection(ceiling));
-        }
-        addResidentMemory(table);
-        return table;
-    }
-
-    private void addResidentMemory(Table table) throws Exception {
-        Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
-        for (Build build : builds) {
-            Path dataDir = scratch.resolve(build.name());
-            measurements.put(
-                    build.name(), () -> residentWhenIdle(ServerProcess.gateway(build, certs, dataDir, List.of())));
+        try (ServerProcess ceiling = ServerProcess.ceiling(testbed.certs(), 1)) {
+            comparison.samplesOf(CeilingServer.NAME).add(PER_CONNECTION, heapPerConnection(ceiling));
         }
         if (Etcd.isInstalled()) {
-            measurements.put(Etcd.NAME, () -> residentWhenIdle(Etcd.start(certs, scratch)));
+            comparison.add(Etcd.NAME, residentWhenIdle(() -> Etcd.start(testbed.certs(), testbed.scratch())));
         }
-        Comparison resident = Comparison.of(measurements);
-        for (String name : measurements.keySet()) {
-            table.row("resident memory when idle, MiB", name, resident.median(name), resident.gatewayRatio(name));
-        }
+        comparison.run().print("Memory use (heap measured after full garbage collections)");
     }
 
-    private static double residentWhenIdle(ServerProcess server) throws IOException, InterruptedException {
-        try (server) {
-            Thread.sleep(IDLE_TIME.toMillis());
-            return server.residentMebibytes();
-        }
+    private static Comparison.Measurement residentWhenIdle(ServerProcess.Launcher launcher) {
+        return samples -> {
+            try (ServerProcess server = launcher.launch()) {
+                Thread.sleep(IDLE_TIME.toMillis());
+                samples.add("resident memory when idle, MiB", server.residentMebibytes());
+            }
+        };
     }
 
     private Path createStore(int nodes) throws IOException {
-        Path dataDir = Files.createTempDirectory(scratch, "memory");
+        Path dataDir = Files.createTempDirectory(testbed.scratch(), "memory");
         PrefilledStore.create(dataDir, nodes);
         return dataDir;
     }
 
     private long heapAfterListing(Build build, Path filled, int nodes) throws IOException, InterruptedException {
-        Path dataDir = PrefilledStore.copy(filled, scratch);
-        try (ServerProcess gateway = ServerProcess.gateway(build, certs, dataDir, PrefilledStore.OPTIONS);
-                Nodes caller = new Nodes(certs, gateway.port(), 1)) {
+        Path dataDir = PrefilledStore.copy(filled, testbed.scratch());
+        try (ServerProcess gateway = ServerProcess.gateway(build, testbed.certs(), dataDir, PrefilledStore.OPTIONS);
+                Nodes caller = new Nodes(testbed.certs(), gateway.port(), 1)) {
             GatewayServiceBlockingStub stub =
                     GatewayServiceGrpc.newBlockingStub(caller.channels().get(0));
             String page = "";
@@ -126,10 +97,10 @@ final class MemoryBenchmark {
         }
     }
 
-    private long heapPerConnection(ServerProcess server) throws IOException, InterruptedException {
-        try (Nodes nodes = new Nodes(certs, server.port(), WARM_UP_CONNECTIONS + Nodes.DEFAULT_COUNT)) {
+    private double heapPerConnection(ServerProcess server) throws IOException, InterruptedException {
+        try (Nodes nodes = new Nodes(testbed.certs(), server.port(), WARM_UP_CONNECTIONS + Nodes.DEFAULT_COUNT)) {
             long before = heapAfterConnecting(server, nodes.channels().subList(0, WARM_UP_CONNECTIONS));
-            return (heapAfterConnecting(server, nodes.channels()) - before) / Nodes.DEFAULT_COUNT;
+            return (double) (heapAfterConnecting(server, nodes.channels()) - before) / Nodes.DEFAULT_COUNT;
         }
     }
 

@@ -1,26 +1,25 @@
 package io.rollcall.bench;
 
 import com.google.common.util.concurrent.Futures;
+import io.rollcall.bench.Comparison.Samples;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.DoubleConsumer;
 
 /** Measures a gateway with 1,000 namespaces: first empty, and then with five nodes each that send heartbeats and watch. */
-record NamespaceBenchmark(List<Build> builds, Path certs, Path scratch) {
+record NamespaceBenchmark(Testbed testbed) {
     private static final int NAMESPACES = 1_000;
     private static final int NODES_EACH = 5;
     private static final int CONNECTED_ROUNDS = 2;
     private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
     private static final Duration RUN_TIME = Duration.ofSeconds(20);
 
-    Table measure() throws Exception {
+    void measure() throws Exception {
         Map<String, Installation> installations = new LinkedHashMap<>();
-        for (Build build : builds) {
-            Installation installation = new Installation(build, scratch);
+        for (Build build : testbed.builds()) {
+            Installation installation = new Installation(build, testbed.scratch());
             ServerProcess gateway = installation.start(List.of());
             try (gateway) {
                 for (int number = 0; number < NAMESPACES; number++) {
@@ -29,7 +28,7 @@ record NamespaceBenchmark(List<Build> builds, Path certs, Path scratch) {
             }
             installations.put(build.name(), installation);
         }
-        System.out.print(measureEmpty(installations));
+        measureEmpty(installations);
         for (Installation installation : installations.values()) {
             ServerProcess gateway = installation.start(List.of());
             try (gateway) {
@@ -38,67 +37,57 @@ record NamespaceBenchmark(List<Build> builds, Path certs, Path scratch) {
                 }
             }
         }
-        return measureConnected(installations);
+        measureConnected(installations);
     }
 
-    private static Table measureEmpty(Map<String, Installation> installations) throws Exception {
-        Comparison untilReady = new Comparison();
-        Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
-        installations.forEach((name, installation) -> measurements.put(name, () -> {
+    private static void measureEmpty(Map<String, Installation> installations) throws Exception {
+        Comparison comparison = new Comparison();
+        installations.forEach((name, installation) -> comparison.add(name, samples -> {
             try (ServerProcess gateway = installation.start(List.of())) {
-                untilReady.add(name, gateway.cpuMicros() / 1e6);
+                samples.add("CPU until ready, s", gateway.cpuMicros() / 1e6);
                 Thread.sleep(SETTLING_TIME.toMillis());
-                return gateway.cpuPercentDuring(RUN_TIME);
+                samples.add("idle CPU, % of a core", gateway.cpuPercentDuring(RUN_TIME));
             }
         }));
-        Comparison idle = Comparison.of(measurements);
-        return Table.of(NAMESPACES + " empty namespaces")
-                .rows("CPU until ready, s", untilReady)
-                .rows("idle CPU, % of a core", idle);
+        comparison.run().print(NAMESPACES + " empty namespaces");
     }
 
-    private Table measureConnected(Map<String, Installation> installations) throws Exception {
-        Comparison resident = new Comparison();
-        Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
-        installations.forEach((name, installation) -> measurements.put(name, () -> {
+    private void measureConnected(Map<String, Installation> installations) throws Exception {
+        Comparison comparison = new Comparison();
+        installations.forEach((name, installation) -> comparison.add(name, samples -> {
             try (ServerProcess gateway = installation.startFromCopy();
                     Nodes nodes = installation.connect()) {
                 Fleet fleet = Fleet.ofGateway(nodes);
                 nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
-                DeliveryRecorder watches = new DeliveryRecorder();
-                nodes.channels().forEach(channel -> new GatewayWatchClient().watch(channel, watches));
-                return measure(gateway, fleet, watches, sample -> resident.add(name, sample));
+                measure(gateway, fleet, nodes, new GatewayWatchClient(), samples);
             }
         }));
         if (Etcd.isInstalled()) {
-            measurements.put(Etcd.NAME, () -> measureEtcd(resident));
+            comparison.add(Etcd.NAME, this::measureEtcd);
         }
-        return Table.of(NAMESPACES + " namespaces with connected nodes")
-                .rows("CPU, % of a core", Comparison.of(measurements, CONNECTED_ROUNDS))
-                .rows("resident memory, MiB", resident);
+        comparison.run(CONNECTED_ROUNDS).print(NAMESPACES + " namespaces with connected nodes");
     }
 
-    private double measureEtcd(Comparison resident) throws Exception {
-        try (ServerProcess etcd = Etcd.start(certs, Files.createTempDirectory(scratch, Etcd.NAME));
-                Nodes nodes = Nodes.withoutTokens(certs, etcd.port(), NAMESPACES * NODES_EACH)) {
+    private void measureEtcd(Samples samples) throws Exception {
+        try (ServerProcess etcd = Etcd.start(testbed.certs(), Files.createTempDirectory(testbed.scratch(), Etcd.NAME));
+                Nodes nodes = Nodes.withoutTokens(testbed.certs(), etcd.port(), NAMESPACES * NODES_EACH)) {
             Fleet fleet = Fleet.ofEtcd(nodes);
             nodes.register((channel, id) -> fleet.keepAliveAfter(Futures.immediateVoidFuture(), id - 1));
-            DeliveryRecorder watches = new DeliveryRecorder();
-            nodes.channels().forEach(channel -> new EtcdWatchClient().watch(channel, watches));
-            return measure(etcd, fleet, watches, sample -> resident.add(Etcd.NAME, sample));
+            measure(etcd, fleet, nodes, new Etcd(), samples);
         }
     }
 
-    private static double measure(ServerProcess server, Fleet fleet, DeliveryRecorder watches, DoubleConsumer resident)
+    private static void measure(ServerProcess server, Fleet fleet, Nodes nodes, WatchClient client, Samples samples)
             throws Exception {
         try (fleet) {
+            DeliveryRecorder watches = new DeliveryRecorder();
+            nodes.channels().forEach(channel -> client.watch(channel, watches));
             Thread.sleep(SETTLING_TIME.toMillis());
             long start = System.nanoTime();
-            double cpu = server.cpuPercentDuring(RUN_TIME);
-            resident.accept(server.residentMebibytes());
+            samples.add("CPU, % of a core", server.cpuPercentDuring(RUN_TIME));
+            samples.add("resident memory, MiB", server.residentMebibytes());
             fleet.awaitAcknowledgments(start);
             watches.requireOpen();
-            return cpu;
         }
     }
 }

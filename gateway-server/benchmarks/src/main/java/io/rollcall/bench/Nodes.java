@@ -1,5 +1,6 @@
 package io.rollcall.bench;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ManagedChannel;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * A group of simulated nodes, numbered from 1, by default in the namespace {@value #NAMESPACE}. Each node has its own
@@ -39,6 +41,10 @@ final class Nodes implements Closeable {
     static final List<String> UNLIMITED_RATES = List.of(
             "--quota-write-rate", "10000000", "--quota-node-write-rate", "10000000", "--quota-read-rate", "10000000");
 
+    /** Gateway options that combine {@link #LONG_TIMEOUTS} and {@link #UNLIMITED_RATES}. */
+    static final List<String> UNRESTRICTED =
+            Stream.concat(LONG_TIMEOUTS.stream(), UNLIMITED_RATES.stream()).toList();
+
     private static final int BATCH_SIZE = 32;
     private static final int CALL_TIMEOUT_SECONDS = 120;
     private static final long INCARNATION = 1;
@@ -58,6 +64,11 @@ final class Nodes implements Closeable {
     /** Returns nodes that present a certificate but send no token, as etcd requires. */
     static Nodes withoutTokens(Path certs, int port, int count) throws IOException {
         return new Nodes(count, id -> Channels.openWithoutToken(certs, NAMESPACE, id, port));
+    }
+
+    interface Registrar {
+        /** Sends a registration, and returns a future that completes when the server acknowledges it. */
+        ListenableFuture<?> register(ManagedChannel channel, int node);
     }
 
     interface ChannelFactory {
@@ -83,14 +94,12 @@ final class Nodes implements Closeable {
     }
 
     /** Registers all nodes using the given registrar. */
-    void register(RegistrationBenchmark.Registrar registrar) throws IOException, InterruptedException {
-        List<Future<?>> pending = new ArrayList<>();
+    void register(Registrar registrar) throws IOException, InterruptedException {
+        List<ListenableFuture<?>> pending = new ArrayList<>();
         for (int id = 1; id <= channels.size(); id++) {
             pending.add(registrar.register(channels.get(id - 1), id));
             if (pending.size() == BATCH_SIZE || id == channels.size()) {
-                for (Future<?> reply : pending) {
-                    await(reply);
-                }
+                await(Futures.allAsList(pending));
                 pending.clear();
             }
         }

@@ -1,8 +1,5 @@
 package io.rollcall.bench;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -13,8 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Creates gRPC method descriptors for raw byte messages, so that neither client nor server spends time on
@@ -83,19 +78,5 @@ final class RawMethod {
                 .setRequestMarshaller(BYTES)
                 .setResponseMarshaller(replies)
                 .build();
-    }
-
-    /** Returns the raw bytes of each occurrence of a length-delimited field in a protobuf message. */
-    static List<ByteString> fieldValues(ByteString message, int field) throws IOException {
-        List<ByteString> values = new ArrayList<>();
-        CodedInputStream fields = message.newCodedInput();
-        for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
-            if (WireFormat.getTagFieldNumber(tag) == field) {
-                values.add(fields.readBytes());
-            } else {
-                fields.skipField(tag);
-            }
-        }
-        return values;
     }
 }

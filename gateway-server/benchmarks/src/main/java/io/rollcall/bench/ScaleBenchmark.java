@@ -1,63 +1,51 @@
 package io.rollcall.bench;
 
 import com.google.common.io.Closer;
+import io.rollcall.bench.Comparison.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Measures a gateway with 10,000 connected nodes, and their return after kill -9. No node may expire. */
-final class ScaleBenchmark {
+record ScaleBenchmark(Testbed testbed) {
     private static final int NODES = 10_000;
     private static final int ROUNDS = 2;
     private static final Duration RUN_TIME = Duration.ofSeconds(20);
 
-    private final Comparison cpu = new Comparison();
-    private final Comparison resident = new Comparison();
-    private final Comparison restartCpu = new Comparison();
-    private final Comparison connections = new Comparison();
-
-    Table measure(List<Build> builds, Path certs, Path scratch) throws Exception {
-        Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
-        builds.forEach(build -> measurements.put(
-                build.name(), () -> restart(build, certs, Files.createTempDirectory(scratch, "data"))));
-        Comparison time = Comparison.of(measurements, ROUNDS);
-        return Table.of(NODES + " nodes")
-                .rows("CPU, % of a core", cpu)
-                .rows("resident memory, MiB", resident)
-                .rows("after kill -9: time until all are back, s", time)
-                .rows("after kill -9: CPU per node, ms", restartCpu)
-                .rows("after kill -9: accepted TCP connections", connections);
+    void measure() throws Exception {
+        Comparison comparison = new Comparison();
+        testbed.builds().forEach(build -> comparison.add(build.name(), samples -> restart(build, samples)));
+        comparison.run(ROUNDS).print(NODES + " nodes");
     }
 
-    private double restart(Build build, Path certs, Path dataDir) throws Exception {
+    private void restart(Build build, Samples samples) throws Exception {
+        Path dataDir = Files.createTempDirectory(testbed.scratch(), "data");
         int port = ServerProcess.freePort();
         List<String> options = new ArrayList<>(Nodes.UNLIMITED_RATES);
         options.addAll(List.of("--port=" + port, "--heartbeat-interval=5s", "--node-timeout=60s"));
         try (Closer closer = Closer.create()) {
-            ServerProcess first = closer.register(ServerProcess.gateway(build, certs, dataDir, options));
-            Nodes nodes = new Nodes(certs, port, NODES);
+            ServerProcess first = closer.register(ServerProcess.gateway(build, testbed.certs(), dataDir, options));
+            Nodes nodes = new Nodes(testbed.certs(), port, NODES);
             Fleet fleet = closer.register(Fleet.ofGateway(nodes));
             nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
-            cpu.add(build.name(), first.cpuPercentDuring(RUN_TIME));
-            resident.add(build.name(), first.residentMebibytes());
+            samples.add("CPU, % of a core", first.cpuPercentDuring(RUN_TIME));
+            samples.add("resident memory, MiB", first.residentMebibytes());
 
             first.kill();
             long killedAt = System.nanoTime();
             double accepted = acceptedConnections();
-            ServerProcess second = closer.register(ServerProcess.gateway(build, certs, dataDir, options));
+            ServerProcess second = closer.register(ServerProcess.gateway(build, testbed.certs(), dataDir, options));
             fleet.awaitAcknowledgments(killedAt);
             long backAt = System.nanoTime();
-            restartCpu.add(build.name(), second.cpuMicros() / 1e3 / NODES);
-            connections.add(build.name(), acceptedConnections() - accepted);
+            samples.add("after kill -9: CPU per node, ms", second.cpuMicros() / 1e3 / NODES);
+            samples.add("after kill -9: accepted TCP connections", acceptedConnections() - accepted);
             // An expired session stays expired, so one more heartbeat proves that no node has expired.
             fleet.awaitAcknowledgments(backAt);
             fleet.close();
-            return (backAt - killedAt) / 1e9;
+            samples.add("after kill -9: time until all are back, s", (backAt - killedAt) / 1e9);
         }
     }
 

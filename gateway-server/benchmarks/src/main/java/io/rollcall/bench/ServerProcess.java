@@ -36,7 +36,6 @@ final class ServerProcess implements Closeable {
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     private final Process process;
-    private final boolean isJvm;
     private final List<Integer> ports;
     private final Duration startupTime;
 
@@ -45,12 +44,16 @@ final class ServerProcess implements Closeable {
         List<Integer> await(Process process) throws IOException;
     }
 
+    /** Starts a server. */
+    interface Launcher {
+        ServerProcess launch() throws IOException;
+    }
+
     private ServerProcess(List<String> command, Readiness readiness) throws IOException {
         long start = System.nanoTime();
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().remove("JAVA_OPTS"); // These options are meant for the benchmark's own JVM.
         process = builder.start();
-        isJvm = !command.get(0).equals(Etcd.NAME);
         ports = readiness.await(process);
         startupTime = Duration.ofNanos(System.nanoTime() - start);
     }
@@ -62,17 +65,8 @@ final class ServerProcess implements Closeable {
      */
     static ServerProcess gateway(Build build, Path certs, Path dataDir, List<String> options) throws IOException {
         List<String> command = new ArrayList<>(build.command("rollcall-gateway", "serve"));
-        command.addAll(List.of(
-                "--config",
-                certs.resolve("gateway.yaml").toString(),
-                "--data-dir",
-                dataDir.toString(),
-                "--port",
-                "0",
-                "--console-port",
-                "0",
-                "--log-level",
-                "error"));
+        command.addAll(List.of("--config=" + certs.resolve("gateway.yaml"), "--data-dir=" + dataDir));
+        command.addAll(List.of("--port=0", "--console-port=0", "--log-level=error"));
         command.addAll(options);
         return new ServerProcess(command, started -> awaitReady(started, "Gateway ready: nodes localhost:"));
     }
@@ -141,11 +135,6 @@ final class ServerProcess implements Closeable {
 
     int consolePort() {
         return ports.get(1);
-    }
-
-    /** Returns how long to warm this server up: the given time for a JVM, and a fifth of it for a native program. */
-    Duration warmUpTime(Duration forJvm) {
-        return isJvm ? forJvm : forJvm.dividedBy(5);
     }
 
     /** Returns the time from launching the process until the server was ready. */

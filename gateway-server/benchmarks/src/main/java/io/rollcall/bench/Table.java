@@ -1,9 +1,10 @@
 package io.rollcall.bench;
 
+import com.google.common.base.Strings;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Formats benchmark results as a text table with aligned columns. */
 final class Table {
@@ -15,34 +16,15 @@ final class Table {
         rows.add(List.of(columns));
     }
 
-    /** Adds a row. Missing trailing cells are left empty. */
-    Table row(Object... cells) {
-        List<String> row = new ArrayList<>();
-        for (Object cell : cells) {
-            row.add(cell instanceof Double number ? String.format(Locale.ROOT, "%,.1f", number) : text(cell));
-        }
-        row.addAll(Collections.nCopies(rows.get(0).size() - row.size(), ""));
-        rows.add(row);
-        return this;
-    }
-
-    /** Returns a table for {@link #rows}. */
-    static Table of(String title) {
-        return new Table(
-                title + " (medians; each ratio is followed by its range)",
-                "metric",
-                "server",
-                "value",
-                "ratio (gateway / row)");
-    }
-
-    /** Adds one row for each server. */
-    Table rows(String metric, Comparison values) {
-        values.servers().forEach(server -> row(metric, server, values.median(server), values.gatewayRatio(server)));
-        return this;
+    /** Adds a row with one cell for each column. */
+    void row(Object... cells) {
+        rows.add(Stream.of(cells).map(Table::text).toList());
     }
 
     private static String text(Object cell) {
+        if (cell instanceof Double number) {
+            return String.format(Locale.ROOT, "%,.1f", number);
+        }
         return cell instanceof Number number ? String.format(Locale.ROOT, "%,d", number.longValue()) : cell.toString();
     }
 
@@ -62,8 +44,6 @@ final class Table {
     private String padded(int column, String cell) {
         int width =
                 rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
-        return column == 0
-                ? String.format(Locale.ROOT, "%-" + width + "s", cell)
-                : String.format(Locale.ROOT, "%" + width + "s", cell);
+        return column == 0 ? Strings.padEnd(cell, width, ' ') : Strings.padStart(cell, width, ' ');
     }
 }
