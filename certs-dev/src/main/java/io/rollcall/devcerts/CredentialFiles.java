@@ -115,10 +115,7 @@ final class CredentialFiles {
             currentFile = certificate;
             return new Credential(privateKey, PemText.certificate(certificateText));
         } catch (GeneralSecurityException e) {
-            throw new DevCertsException(
-                    output.path(currentFile) + " is damaged (" + e.getMessage()
-                            + "); delete the file and run dev-certs again",
-                    e);
+            throw DevCertsException.damaged(output.path(currentFile), e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.rollcall.devcerts;
 
+import java.nio.file.Path;
+
 /** Thrown when a file cannot be read, written or parsed. The message is suitable for display to the user. */
 public final class DevCertsException extends RuntimeException {
     DevCertsException(String message) {
@@ -8,5 +10,10 @@ public final class DevCertsException extends RuntimeException {
 
     DevCertsException(String message, Throwable cause) {
         super(message, cause);
+    }
+
+    static DevCertsException damaged(Path file, Exception cause) {
+        return new DevCertsException(
+                file + " is damaged (" + cause.getMessage() + "); delete the file and run dev-certs again", cause);
     }
 }

@@ -7,10 +7,8 @@ import io.rollcall.issuer.Keys;
 import io.rollcall.issuer.PemText;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.interfaces.ECPrivateKey;
 import java.time.Clock;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the private files of the CAs and token issuers.
@@ -21,16 +19,8 @@ import org.jspecify.annotations.Nullable;
  * .issuer/alpha/cert.pem key.pem token-key.pem       the CA and the token signing key of a namespace
  * </pre>
  */
-final class IssuerFiles {
+record IssuerFiles(OutputDirectory output, Clock clock) {
     static final String DIRECTORY = ".issuer";
-
-    private final OutputDirectory output;
-    private final Clock clock;
-
-    IssuerFiles(OutputDirectory output, Clock clock) {
-        this.output = output;
-        this.clock = clock;
-    }
 
     /** Returns the namespaces that have issuer files in the output directory, sorted by name. */
     List<NamespaceName> namespaces() {
@@ -66,27 +56,19 @@ final class IssuerFiles {
     }
 
     TokenIssuer loadTokenIssuer(NamespaceName namespace) {
-        return TokenIssuer.of(namespace, tokenKey(namespace, output.readRequired(tokenFile(namespace))), clock);
+        try {
+            return new TokenIssuer(namespace, PemText.key(output.readRequired(tokenFile(namespace))), clock);
+        } catch (GeneralSecurityException e) {
+            throw DevCertsException.damaged(output.path(tokenFile(namespace)), e);
+        }
     }
 
     TokenIssuer loadOrCreateTokenIssuer(NamespaceName namespace) {
-        @Nullable String text = output.read(tokenFile(namespace));
-        if (text == null) {
-            text = PemText.of(Keys.generate().getPrivate());
-            output.writePrivate(tokenFile(namespace), text);
+        String file = tokenFile(namespace);
+        if (output.read(file) == null) {
+            output.writePrivate(file, PemText.of(Keys.generate().getPrivate()));
         }
-        return TokenIssuer.of(namespace, tokenKey(namespace, text), clock);
-    }
-
-    private ECPrivateKey tokenKey(NamespaceName namespace, String text) {
-        try {
-            return PemText.key(text);
-        } catch (GeneralSecurityException e) {
-            throw new DevCertsException(
-                    output.path(tokenFile(namespace)) + " is damaged (" + e.getMessage()
-                            + "); delete the file and run dev-certs again",
-                    e);
-        }
+        return loadTokenIssuer(namespace);
     }
 
     private CredentialFiles files(String name) {

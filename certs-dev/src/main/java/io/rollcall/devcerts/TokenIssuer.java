@@ -35,19 +35,15 @@ public final class TokenIssuer {
     private final TokenSigner key;
     private final Clock clock;
 
-    private TokenIssuer(NamespaceName namespace, TokenSigner key, Clock clock) {
+    TokenIssuer(NamespaceName namespace, ECPrivateKey key, Clock clock) {
         this.namespace = namespace;
-        this.key = key;
+        this.key = new TokenSigner(key);
         this.clock = clock;
     }
 
     /** Creates a token issuer for {@code namespace} with a newly generated signing key, which no gateway trusts yet. */
     public static TokenIssuer create(NamespaceName namespace, Clock clock) {
-        return of(namespace, (ECPrivateKey) Keys.generate().getPrivate(), clock);
-    }
-
-    static TokenIssuer of(NamespaceName namespace, ECPrivateKey key, Clock clock) {
-        return new TokenIssuer(namespace, new TokenSigner(key), clock);
+        return new TokenIssuer(namespace, (ECPrivateKey) Keys.generate().getPrivate(), clock);
     }
 
     /**

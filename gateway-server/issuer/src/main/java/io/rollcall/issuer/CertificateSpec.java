@@ -4,6 +4,7 @@ import java.security.KeyPair;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x509.Extension;
@@ -111,9 +112,7 @@ public final class CertificateSpec {
 
     /** Sets the subject, as an X.500 name with the most general part first, such as {@code O=alpha,CN=node-7}. */
     public CertificateSpec subject(String name) {
-        CertificateSpec copy = copy();
-        copy.subject = name;
-        return copy;
+        return with(copy -> copy.subject = name);
     }
 
     /** Adds a URI to the subject alternative names. */
@@ -133,9 +132,7 @@ public final class CertificateSpec {
 
     /** Removes all subject alternative names. */
     public CertificateSpec withoutNames() {
-        CertificateSpec copy = copy();
-        copy.names = List.of();
-        return copy;
+        return with(copy -> copy.names = List.of());
     }
 
     /**
@@ -143,23 +140,17 @@ public final class CertificateSpec {
      * CA.
      */
     public CertificateSpec asAuthority(int pathLength) {
-        CertificateSpec copy = copy();
-        copy.pathLength = pathLength;
-        return copy;
+        return with(copy -> copy.pathLength = pathLength);
     }
 
     /** Replaces the key usages. Without arguments, the extension is omitted. */
     public CertificateSpec keyUses(KeyUse... uses) {
-        CertificateSpec copy = copy();
-        copy.keyUses = Set.of(uses);
-        return copy;
+        return with(copy -> copy.keyUses = Set.of(uses));
     }
 
     /** Replaces the extended key usages. Without arguments, the extension is omitted. */
     public CertificateSpec purposes(Purpose... purposes) {
-        CertificateSpec copy = copy();
-        copy.purposes = Set.of(purposes);
-        return copy;
+        return with(copy -> copy.purposes = Set.of(purposes));
     }
 
     /**
@@ -175,9 +166,7 @@ public final class CertificateSpec {
 
     /** Sets the key pair. By default, a new P-256 key pair is generated. */
     public CertificateSpec keys(KeyPair keys) {
-        CertificateSpec copy = copy();
-        copy.keys = keys;
-        return copy;
+        return with(copy -> copy.keys = keys);
     }
 
     /**
@@ -185,9 +174,7 @@ public final class CertificateSpec {
      * algorithm is chosen to match the type of the issuer's key.
      */
     public CertificateSpec signedBy(String algorithm) {
-        CertificateSpec copy = copy();
-        copy.signature = algorithm;
-        return copy;
+        return with(copy -> copy.signature = algorithm);
     }
 
     /**
@@ -196,16 +183,12 @@ public final class CertificateSpec {
      * §4.2.1.10).
      */
     public CertificateSpec permittedUris(String... hosts) {
-        CertificateSpec copy = copy();
-        copy.permittedUris = List.of(hosts);
-        return copy;
+        return with(copy -> copy.permittedUris = List.of(hosts));
     }
 
     /** Omits the subject and authority key identifiers, so that the issuer can be found only by its name. */
     public CertificateSpec withoutKeyIdentifiers() {
-        CertificateSpec copy = copy();
-        copy.hasKeyIdentifiers = false;
-        return copy;
+        return with(copy -> copy.hasKeyIdentifiers = false);
     }
 
     /** Adds a non-critical extension with the given DER-encoded value. */
@@ -219,6 +202,12 @@ public final class CertificateSpec {
     private CertificateSpec name(GeneralName name) {
         CertificateSpec copy = copy();
         copy.names = Stream.concat(names.stream(), Stream.of(name)).toList();
+        return copy;
+    }
+
+    private CertificateSpec with(Consumer<CertificateSpec> change) {
+        CertificateSpec copy = copy();
+        change.accept(copy);
         return copy;
     }
 

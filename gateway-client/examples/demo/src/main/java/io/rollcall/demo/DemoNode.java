@@ -1,6 +1,8 @@
 package io.rollcall.demo;
 
 import io.rollcall.process.StopSignal;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -71,7 +73,9 @@ public final class DemoNode implements Callable<Integer> {
     @Override
     public Integer call() {
         if (stopWithStdin) {
-            ParentWatch.runOnEof(System.in, () -> System.exit(0));
+            Thread reader = new Thread(DemoNode::exitWithParent, "parent-watch");
+            reader.setDaemon(true);
+            reader.start();
         }
         try (Workload workload = start()) {
             print("is a member of the " + (framework == Framework.RATIS ? "Ratis group" : "JGroups cluster"));
@@ -85,6 +89,16 @@ public final class DemoNode implements Callable<Integer> {
             print("giving up: " + e);
             return CommandLine.ExitCode.SOFTWARE;
         }
+    }
+
+    /** Standard input is a pipe from the parent process, so it closes when the parent exits for any reason. */
+    private static void exitWithParent() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            System.err.println("cannot read standard input: " + e.getMessage());
+        }
+        System.exit(0);
     }
 
     private Workload start() throws Exception {

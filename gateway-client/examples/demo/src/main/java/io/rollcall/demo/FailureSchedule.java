@@ -43,12 +43,10 @@ final class FailureSchedule {
         lastNamespace = randomNode.namespace();
         if (random.nextBoolean()) {
             OptionalInt leader = leaderOf.apply(randomNode.namespace());
-            Optional<NodeProcess> leaderProcess = running.stream()
-                    .filter(node ->
-                            node.namespace().equals(randomNode.namespace()) && leader.equals(OptionalInt.of(node.id())))
-                    .findFirst();
-            if (leaderProcess.isPresent()) {
-                return leaderProcess;
+            for (NodeProcess node : running) {
+                if (node.namespace().equals(lastNamespace) && leader.equals(OptionalInt.of(node.id()))) {
+                    return Optional.of(node);
+                }
             }
         }
         return Optional.of(randomNode);

@@ -10,54 +10,25 @@ import java.time.Clock;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/**
- * The gateway's external dependencies, which tests can replace.
- *
- * @param clock the wall clock, used for displayed times and the validity periods of credentials
- * @param ticker the monotonic clock, used for durations and deadlines
- * @param storeDecorator a function that wraps the registry store
- * @param extraListeners registry listeners that are notified of each commit after all other listeners, but before
- *     callers receive their replies
- * @param watchdogLimit the number of seconds without progress after which a thread is considered hung
- * @param recordDecorator a function that wraps the store of accounts, sessions and tenant records
- * @param consoleTiming the console's time sources, which are separate so that a session can expire before a lease
- */
-record Dependencies(
-        Clock clock,
-        Ticker ticker,
-        UnaryOperator<RegistryStore> storeDecorator,
-        List<RegistryListener> extraListeners,
-        int watchdogLimit,
-        UnaryOperator<RecordStore> recordDecorator,
-        AdminConsole.Timing consoleTiming) {
+/** The gateway's external dependencies, which tests can replace before the gateway starts. */
+final class Dependencies {
+    /** The wall clock, used for displayed times and the validity periods of credentials. */
+    Clock clock = Clock.systemUTC();
 
-    static Dependencies defaults() {
-        return new Dependencies(
-                Clock.systemUTC(),
-                Ticker.systemTicker(),
-                UnaryOperator.identity(),
-                List.of(),
-                Watchdog.DEFAULT_LIMIT,
-                UnaryOperator.identity(),
-                AdminConsole.Timing.defaults());
-    }
+    /** The monotonic clock, used for durations and deadlines. */
+    Ticker ticker = Ticker.systemTicker();
 
-    Dependencies withStoreDecorator(UnaryOperator<RegistryStore> decorator) {
-        return new Dependencies(
-                clock, ticker, decorator, extraListeners, watchdogLimit, recordDecorator, consoleTiming);
-    }
+    UnaryOperator<RegistryStore> storeDecorator = UnaryOperator.identity();
 
-    Dependencies withExtraListener(RegistryListener listener) {
-        return new Dependencies(
-                clock, ticker, storeDecorator, List.of(listener), watchdogLimit, recordDecorator, consoleTiming);
-    }
+    /** Wraps the store of accounts, sessions and tenant records. */
+    UnaryOperator<RecordStore> recordDecorator = UnaryOperator.identity();
 
-    Dependencies withClocks(Clock otherClock, Ticker otherTicker) {
-        return new Dependencies(
-                otherClock, otherTicker, storeDecorator, extraListeners, watchdogLimit, recordDecorator, consoleTiming);
-    }
+    /** These listeners are notified of each commit after all others, but before callers receive their replies. */
+    List<RegistryListener> extraListeners = List.of();
 
-    Dependencies watchdogLimit(int seconds) {
-        return new Dependencies(clock, ticker, storeDecorator, extraListeners, seconds, recordDecorator, consoleTiming);
-    }
+    /** The number of seconds without progress after which a thread is considered hung. */
+    int watchdogLimit = Watchdog.DEFAULT_LIMIT;
+
+    /** The console's time sources, which are separate so that a session can expire before a lease. */
+    AdminConsole.Timing consoleTiming = AdminConsole.Timing.defaults();
 }

@@ -61,7 +61,7 @@ public final class Gateway implements AutoCloseable {
      * @throws IllegalArgumentException if a certificate, key or trust bundle is invalid; the message names the file
      */
     public static Gateway start(GatewayConfig config) throws IOException {
-        return start(config, Dependencies.defaults());
+        return start(config, new Dependencies());
     }
 
     static Gateway start(GatewayConfig config, Dependencies dependencies) throws IOException {
@@ -69,7 +69,7 @@ public final class Gateway implements AutoCloseable {
         TlsLibrary.require();
         SqliteLibrary.require();
         SignatureProviders.conscrypt();
-        return new StartupRetry(config, dependencies.ticker()).run(() -> startOnce(config, dependencies));
+        return new StartupRetry(config, dependencies.ticker).run(() -> startOnce(config, dependencies));
     }
 
     private static Gateway startOnce(GatewayConfig config, Dependencies dependencies) throws IOException {
@@ -83,19 +83,19 @@ public final class Gateway implements AutoCloseable {
     }
 
     private Gateway(GatewayConfig config, Dependencies dependencies, Lifecycle lifecycle) throws IOException {
-        Clock clock = dependencies.clock();
+        Clock clock = dependencies.clock;
         DataDirectory data = lifecycle.register(DataDirectory.lock(config.get(Setting.DATA_DIR)));
         ConsoleChanges changes = new ConsoleChanges();
         Alarms alarms = new Alarms(clock, changes::reported);
         ServingState serving = new ServingState(alarms);
         serving.checkExitOnOutOfMemory();
-        Watchdog watchdog = new Watchdog(dependencies.watchdogLimit(), serving);
-        base = BasePart.start(config, lifecycle, alarms, changes::reported, watchdog, clock, dependencies.ticker());
+        Watchdog watchdog = new Watchdog(dependencies.watchdogLimit, serving);
+        base = BasePart.start(config, lifecycle, alarms, changes::reported, watchdog, clock, dependencies.ticker);
         ReloadOrder reloadOrder = new ReloadOrder(base, OwnCertificates.issue(config, clock));
 
         Cluster cluster = lifecycle.register(Cluster.open(base, data.path()));
-        RegistryStore store = dependencies.storeDecorator().apply(cluster.registryStore());
-        RecordStore records = dependencies.recordDecorator().apply(cluster.recordStore());
+        RegistryStore store = dependencies.storeDecorator.apply(cluster.registryStore());
+        RecordStore records = dependencies.recordDecorator.apply(cluster.recordStore());
         Audit audit = cluster.audit();
         audit.trail().onEvent(changes::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
@@ -115,7 +115,7 @@ public final class Gateway implements AutoCloseable {
         List<RegistryListener> listeners = new ArrayList<>(
                 List.of(quotas.budget(), access.nodeCredentials(), audit.lastRefusals(), audit.namespaces()));
         listeners.addAll(adminListeners.all());
-        listeners.addAll(dependencies.extraListeners());
+        listeners.addAll(dependencies.extraListeners);
         nodes = RegistryPart.open(
                 base,
                 store,
@@ -129,7 +129,7 @@ public final class Gateway implements AutoCloseable {
 
         api = new ApiPart(base, nodes, access, gateways, tenants, serving);
         admin = lifecycle.register(new AdminPart(
-                base, nodes, access, gateways, tenants, deletion, api, adminListeners, dependencies.consoleTiming()));
+                base, nodes, access, gateways, tenants, deletion, api, adminListeners, dependencies.consoleTiming));
         reloader = reloadOrder.reloader(gateways, tenants, deletion, api, admin);
         serve(deletion, serving);
     }

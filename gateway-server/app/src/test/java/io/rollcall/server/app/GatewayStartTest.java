@@ -126,7 +126,10 @@ class GatewayStartTest {
      * injected error. For example, an error while a namespace's files are read only disables that namespace.
      */
     private boolean startFails(FailingClock clock) throws IOException {
-        try (Gateway gateway = Gateway.start(config(), Dependencies.defaults().withClocks(clock, clock::nanos))) {
+        Dependencies dependencies = new Dependencies();
+        dependencies.clock = clock;
+        dependencies.ticker = clock::nanos;
+        try (Gateway gateway = Gateway.start(config(), dependencies)) {
             clock.disarm();
             assertThat(gateway.consoleUrl()).startsWith("https://");
             return false;

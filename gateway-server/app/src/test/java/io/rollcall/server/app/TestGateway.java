@@ -51,16 +51,14 @@ public final class TestGateway implements AutoCloseable {
     public TestGateway(GatewayConfig config, RecordStore records, AdminConsole.Timing timing) throws IOException {
         // The members of a cluster need real time for their elections.
         boolean isClustered = !config.get(Setting.ETCD_ENDPOINTS).isEmpty();
-        gateway = Gateway.start(
-                config,
-                new Dependencies(
-                        clock,
-                        isClustered ? Ticker.systemTicker() : ticker,
-                        isClustered ? store -> store : this::withFreshness,
-                        List.of(),
-                        WATCHDOG_SECONDS,
-                        unused -> records,
-                        timing));
+        Dependencies dependencies = new Dependencies();
+        dependencies.clock = clock;
+        dependencies.ticker = isClustered ? Ticker.systemTicker() : ticker;
+        dependencies.storeDecorator = isClustered ? store -> store : this::withFreshness;
+        dependencies.recordDecorator = unused -> records;
+        dependencies.watchdogLimit = WATCHDOG_SECONDS;
+        dependencies.consoleTiming = timing;
+        gateway = Gateway.start(config, dependencies);
         registry = gateway.nodes.registry();
         audit = gateway.gateways.cluster().audit();
         alarms = gateway.base.alarms();

@@ -66,7 +66,7 @@ public final class ApiPart {
         Audit audit = cluster.audit();
 
         readiness = new Readiness(serving, cluster, forwarding, registry, nodes.sweeper());
-        service = GatewayService.create(base, nodes, tenants, forwarding, readiness);
+        service = new GatewayService(base, nodes, tenants, forwarding, readiness);
         xds = XdsApi.find(new XdsContext(
                 nodes.feed(),
                 registry::runtime,

@@ -43,23 +43,8 @@ public final class GatewayService implements BindableService {
     private final HealthService health;
     private final LeaseRenewer renewer;
 
-    private GatewayService(
-            RegistryService registry,
-            LeaderService leader,
-            HeartbeatService heartbeats,
-            WatchService watch,
-            HealthService health,
-            LeaseRenewer renewer) {
-        this.registry = registry;
-        this.leader = leader;
-        this.heartbeats = heartbeats;
-        this.watch = watch;
-        this.health = health;
-        this.renewer = renewer;
-    }
-
     /** Creates the implementations of the methods, and schedules their periodic checks. */
-    public static GatewayService create(
+    public GatewayService(
             BasePart base, RegistryPart nodes, TenantPart tenants, Forwarding forwarding, Readiness readiness) {
         LeaseSettings settings = nodes.leaseSettings();
         Registry registry = nodes.registry();
@@ -68,19 +53,19 @@ public final class GatewayService implements BindableService {
         SharedExecutors threads = base.threads();
         Clock clock = base.clock();
         Ticker ticker = base.ticker();
-        LeaseRenewer renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
+        this.renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
         LostBranchDetector lostBranches = new LostBranchDetector(base.alarms(), ticker);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         SplitDetector splits = nodes.splits();
         threads.repeat(new ClusterChecks(registry, splits)::run, ClusterChecks.INTERVAL);
-        return new GatewayService(
-                new RegistryService(
-                        registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker),
-                new LeaderService(registry, leases, nodes.claims(), splits, threads.lists, clock),
-                new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), nodes.duplicates(), threads.lists),
-                new WatchService(registry, nodes.feed(), lostBranches, leases, clock, ticker),
-                new HealthService(registry, readiness, tenants.enrollment().rollout(), clock),
-                renewer);
+        this.registry = new RegistryService(
+                registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker);
+        this.leader = new LeaderService(registry, leases, nodes.claims(), splits, threads.lists, clock);
+        this.heartbeats =
+                new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), nodes.duplicates(), threads.lists);
+        this.watch = new WatchService(registry, nodes.feed(), lostBranches, leases, clock, ticker);
+        this.health =
+                new HealthService(registry, readiness, tenants.enrollment().rollout(), clock);
     }
 
     public LeaseRenewer renewer() {

@@ -54,14 +54,10 @@ public final class CrashingGateway {
     public static void main(String[] arguments) {
         String[] spec = System.getenv(CRASH_AT).split(":");
         CrashingGateway crash = new CrashingGateway(Point.valueOf(spec[0]), Integer.parseInt(spec[1]));
-        Serve.run(
-                arguments,
-                config -> Gateway.start(
-                        config,
-                        Dependencies.defaults()
-                                .withStoreDecorator(store -> crash.new CrashingStore(store))
-                                .withExtraListener(
-                                        (namespace, after, entries) -> crash.crashIfDue(Point.BEFORE_REPLY))));
+        Dependencies dependencies = new Dependencies();
+        dependencies.storeDecorator = store -> crash.new CrashingStore(store);
+        dependencies.extraListeners = List.of((namespace, after, entries) -> crash.crashIfDue(Point.BEFORE_REPLY));
+        Serve.run(arguments, config -> Gateway.start(config, dependencies));
     }
 
     private void crashIfDue(Point reached) {

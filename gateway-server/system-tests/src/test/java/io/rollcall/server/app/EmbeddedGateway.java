@@ -56,12 +56,12 @@ public final class EmbeddedGateway {
         ConfigSource source = Serve.parse(arguments);
         config = source.read();
         LogLevel.set(config.get(Setting.LOG_LEVEL));
-        gateway = Gateway.start(
-                config,
-                Dependencies.defaults()
-                        .withClocks(clock, ticker)
-                        .withStoreDecorator(store)
-                        .watchdogLimit(WATCHDOG_SECONDS));
+        Dependencies dependencies = new Dependencies();
+        dependencies.clock = clock;
+        dependencies.ticker = ticker;
+        dependencies.storeDecorator = store;
+        dependencies.watchdogLimit = WATCHDOG_SECONDS;
+        gateway = Gateway.start(config, dependencies);
         gateway.watchConfig(source, sighup.signal());
     }
 

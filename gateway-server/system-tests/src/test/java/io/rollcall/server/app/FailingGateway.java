@@ -80,14 +80,12 @@ public final class FailingGateway {
         waiter.setDaemon(true);
         waiter.start();
         int limit = Integer.parseInt(System.getenv(WATCHDOG_SECONDS));
-        Serve.run(
-                arguments,
-                config -> Gateway.start(
-                        config,
-                        Dependencies.defaults()
-                                .withClocks(failing.new FailingClock(), failing::nanos)
-                                .withStoreDecorator(store -> failing.new SlowStore(store))
-                                .watchdogLimit(limit)));
+        Dependencies dependencies = new Dependencies();
+        dependencies.clock = failing.new FailingClock();
+        dependencies.ticker = failing::nanos;
+        dependencies.storeDecorator = store -> failing.new SlowStore(store);
+        dependencies.watchdogLimit = limit;
+        Serve.run(arguments, config -> Gateway.start(config, dependencies));
     }
 
     private static void sleep(long seconds) {

@@ -46,16 +46,16 @@ public final class FailingStartGateway {
 
     public static void main(String[] arguments) {
         FailureMode mode = FailureMode.valueOf(System.getenv(MODE));
-        Serve.run(
-                arguments,
-                config -> Gateway.start(config, Dependencies.defaults().withExtraListener(new RegistryListener() {
-                    @Override
-                    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-                        throw mode.error();
-                    }
+        Dependencies dependencies = new Dependencies();
+        dependencies.extraListeners = List.of(new RegistryListener() {
+            @Override
+            public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+                throw mode.error();
+            }
 
-                    @Override
-                    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {}
-                })));
+            @Override
+            public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {}
+        });
+        Serve.run(arguments, config -> Gateway.start(config, dependencies));
     }
 }

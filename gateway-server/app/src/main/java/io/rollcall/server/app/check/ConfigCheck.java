@@ -10,14 +10,19 @@ import io.rollcall.server.access.transport.ServerTls;
 import io.rollcall.server.access.transport.TlsLibrary;
 import io.rollcall.server.access.transport.TransportSettings;
 import io.rollcall.server.access.trust.ClientTrustManager;
+import io.rollcall.server.access.trust.KeySetListener;
 import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.admin.AdminPart;
 import io.rollcall.server.api.health.ServingState;
 import io.rollcall.server.api.health.StartupChecks;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.logging.WarningCapture;
@@ -39,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,11 +93,7 @@ public final class ConfigCheck {
             AdminPart.checkCredentials(config, problems);
             checkCluster();
             boolean hasXds = checkXds();
-            SortedMap<NamespaceName, List<String>> namespaces = new NamespaceCheck(policies, alarms, idle, clock)
-                    .run(
-                            config.identity(),
-                            Cluster.hasPeerPort(config)
-                                    || config.get(Setting.MASTER_KEY).isPresent());
+            SortedMap<NamespaceName, List<String>> namespaces = checkNamespaces(policies);
             // The constructor raises the alarms about files that will soon expire.
             new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
             return new CheckReport(problems.all(), namespaces, capture.warnings(), hasXds, notChecked());
@@ -123,6 +125,40 @@ public final class ConfigCheck {
             ServerTls.context(loaded, new ClientTrustManager(policies, clock), settings);
             serverChain = loaded.chainInfo();
         });
+    }
+
+    /** Returns the problems of each configured namespace, and raises the alarms that a start would raise for it. */
+    private SortedMap<NamespaceName, List<String>> checkNamespaces(TrustPolicies policies) {
+        TrustPolicyLoader loader = new TrustPolicyLoader(policies, clock, alarms, new NoAudit(), idle, idle);
+        // The store, which this check does not read, may hold further namespaces.
+        boolean mayHaveManaged =
+                Cluster.hasPeerPort(config) || config.get(Setting.MASTER_KEY).isPresent();
+        SortedMap<NamespaceName, List<String>> found = new TreeMap<>();
+        IdentityConfig identity = config.identity();
+        for (NamespaceConfig namespace : config.namespaces()) {
+            Problems ofNamespace = new Problems();
+            ExternalTrust trust = namespace.trustOnDisk();
+            loader.check(identity, trust, ofNamespace);
+            if (ofNamespace.all().isEmpty()) {
+                loader.apply(identity, trust);
+            }
+            found.put(namespace.name(), ofNamespace.all());
+        }
+
+        // If all namespaces have problems, skip this step, whose alarm would claim that none is configured.
+        if (found.containsValue(List.of()) || (config.namespaces().isEmpty() && !mayHaveManaged)) {
+            loader.updateAlarms(found.keySet());
+        }
+        return found;
+    }
+
+    /** Discards the events that a gateway would write to its audit log. */
+    private static final class NoAudit implements KeySetListener {
+        @Override
+        public void keysFetched(NamespaceName namespace) {}
+
+        @Override
+        public void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons) {}
     }
 
     private void checkCluster() {

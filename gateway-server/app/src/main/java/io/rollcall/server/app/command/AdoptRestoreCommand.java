@@ -2,7 +2,6 @@ package io.rollcall.server.app.command;
 
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.store.UnfinishedException;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import java.io.IOException;
@@ -42,9 +41,6 @@ final class AdoptRestoreCommand extends Subcommand {
             String id = new EtcdRegistry(etcd, config.get(Setting.ETCD_PREFIX)).adopt(new SecureRandom());
             out().println("Adopted the restored etcd data as the registry. The new registry id is " + id
                     + "; restart all gateways");
-        } catch (UnfinishedException e) {
-            // The usual prefix would wrongly state that etcd is unchanged.
-            throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.server.store.UnfinishedException;
 import io.rollcall.server.store.backup.Backups;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,9 +47,6 @@ final class RestoreCommand extends Subcommand {
         }
         try (Backups backups = BackupCommand.open(config)) {
             out().println(isStreamed ? backups.restore(System.in) : backups.restore(file.toAbsolutePath()));
-        } catch (UnfinishedException e) {
-            // The usual prefix would wrongly state that the store is unchanged.
-            throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -4,6 +4,7 @@ import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.logging.LogFormat;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.base.threads.Program;
+import io.rollcall.server.store.UnfinishedException;
 import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,6 +85,9 @@ abstract class Subcommand implements Callable<Integer> {
             return ExitCode.OK;
         } catch (CommandFailure e) {
             return fail(e, String.valueOf(e.getMessage()), e.exitCode());
+        } catch (UnfinishedException e) {
+            // The usual prefix would wrongly state that the store is unchanged.
+            return fail(e, String.valueOf(e.getMessage()), ExitCode.FAILED);
         } catch (ConfigException e) {
             return fail(e, failureMessage(String.valueOf(e.getMessage())), ExitCode.USAGE);
         } catch (IOException | InterruptedException | RuntimeException | Error e) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The probes require no credentials, so their responses contain no details about the gateway. A probe's connection
  * is subject to the connection limits for unauthenticated clients.
  */
-public final class HealthProbes implements MonitoringEndpoint {
+public record HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady, BooleanSupplier servesStaleReads)
+        implements MonitoringEndpoint {
     /** The liveness probe. Status 503 means that the gateway should be restarted. */
     static final String LIVE = "/livez";
 
@@ -27,16 +28,6 @@ public final class HealthProbes implements MonitoringEndpoint {
 
     /** The query string with which the readiness probe also passes at a stale gateway that still serves reads. */
     private static final String ALLOW_STALE = "allow-stale";
-
-    private final BooleanSupplier isLive;
-    private final BooleanSupplier isReady;
-    private final BooleanSupplier servesStaleReads;
-
-    public HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady, BooleanSupplier servesStaleReads) {
-        this.isLive = isLive;
-        this.isReady = isReady;
-        this.servesStaleReads = servesStaleReads;
-    }
 
     @Override
     public Set<String> paths() {
@@ -51,10 +42,10 @@ public final class HealthProbes implements MonitoringEndpoint {
     @Override
     public void register(RoutesConfig routes) {
         register(routes, LIVE, ctx -> respond(ctx, isLive.getAsBoolean(), "not live"));
-        register(routes, READY, ctx -> respond(ctx, isReady(ctx), "not ready"));
+        register(routes, READY, ctx -> respond(ctx, reportsReady(ctx), "not ready"));
     }
 
-    private boolean isReady(Context ctx) {
+    private boolean reportsReady(Context ctx) {
         return isReady.getAsBoolean() || (ALLOW_STALE.equals(ctx.queryString()) && servesStaleReads.getAsBoolean());
     }
 

@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The metrics for the time until certificates, CRLs and tokens expire. Thread-safe. */
 final class ExpiryMetrics {
@@ -61,23 +59,27 @@ final class ExpiryMetrics {
     }
 
     void refresh() {
-        certificates.register(
-                rows(
-                        ExpiringFile.Kind.CERTIFICATE,
-                        file -> Stream.of(row(
-                                Tags.of("setting", file.setting()),
-                                file.lifetime().end()))),
-                true);
-        authorities.register(
-                rows(ExpiringFile.Kind.CA, file -> file.authorities().stream()
-                        .map(ca ->
-                                row(tags(file).and("ca", ca.fingerprint().substring(0, CA_ID_LENGTH)), ca.notAfter()))),
-                true);
-        crls.register(
-                rows(
-                        ExpiringFile.Kind.CRL,
-                        file -> Stream.of(row(tags(file), file.lifetime().end()))),
-                true);
+        List<Row<?>> certificateRows = new ArrayList<>();
+        List<Row<?>> authorityRows = new ArrayList<>();
+        List<Row<?>> crlRows = new ArrayList<>();
+        for (ExpiringFile file : files.current()) {
+            Tags setting = Tags.of("setting", file.setting());
+            Tags tags = setting.and("namespace", GatewayMetrics.label(file.namespace()));
+            switch (file.kind()) {
+                case CERTIFICATE ->
+                    certificateRows.add(row(setting, file.lifetime().end()));
+                case CRL -> crlRows.add(row(tags, file.lifetime().end()));
+                case CA -> {
+                    for (var ca : file.authorities()) {
+                        String id = ca.fingerprint().substring(0, CA_ID_LENGTH);
+                        authorityRows.add(row(tags.and("ca", id), ca.notAfter()));
+                    }
+                }
+            }
+        }
+        certificates.register(certificateRows, true);
+        authorities.register(authorityRows, true);
+        crls.register(crlRows, true);
 
         List<Row<?>> earliest = new ArrayList<>();
         List<Row<?>> overdue = new ArrayList<>();
@@ -92,17 +94,6 @@ final class ExpiryMetrics {
         }
         nodeExpiry.register(earliest, true);
         overdueNodes.register(overdue, true);
-    }
-
-    private List<Row<?>> rows(ExpiringFile.Kind kind, Function<ExpiringFile, Stream<Row<?>>> rowsOfFile) {
-        return files.current().stream()
-                .filter(file -> file.kind() == kind)
-                .flatMap(rowsOfFile)
-                .toList();
-    }
-
-    private static Tags tags(ExpiringFile file) {
-        return Tags.of("namespace", GatewayMetrics.label(file.namespace()), "setting", file.setting());
     }
 
     private Row<?> row(Tags tags, Instant expiry) {

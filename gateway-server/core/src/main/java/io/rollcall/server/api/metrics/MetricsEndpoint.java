@@ -15,21 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves {@code /metrics} on the console port, in the Prometheus text format. Requests must send a bearer token that
  * {@link ScrapeToken} accepts. Session cookies are not accepted, so even signed-in administrators need a token.
+ *
+ * @param onInvalidToken counts and audits a request with an invalid token, and returns the response's status
  */
-public final class MetricsEndpoint implements MonitoringEndpoint {
+public record MetricsEndpoint(Supplier<String> metrics, ScrapeToken token, Function<Context, HttpStatus> onInvalidToken)
+        implements MonitoringEndpoint {
     private static final String PATH = "/metrics";
     private static final String TEXT_FORMAT = "text/plain; version=0.0.4; charset=utf-8";
-
-    private final Supplier<String> metrics;
-    private final ScrapeToken token;
-    private final Function<Context, HttpStatus> onInvalidToken;
-
-    /** @param onInvalidToken counts and audits a request with an invalid token, and returns the response's status */
-    public MetricsEndpoint(Supplier<String> metrics, ScrapeToken token, Function<Context, HttpStatus> onInvalidToken) {
-        this.metrics = metrics;
-        this.token = token;
-        this.onInvalidToken = onInvalidToken;
-    }
 
     @Override
     public Set<String> paths() {

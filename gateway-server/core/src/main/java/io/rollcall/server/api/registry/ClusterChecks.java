@@ -2,7 +2,6 @@ package io.rollcall.server.api.registry;
 
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.ClearConflict;
-import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
@@ -40,15 +39,10 @@ public final class ClusterChecks {
 
     private void check(NamespaceRegistry namespace) {
         NamespaceState state = namespace.state();
-        if (splits.hasConflictEnded(namespace, state.leader())) {
-            submit(namespace, new ClearConflict(state.leader()));
-        }
-    }
-
-    private void submit(NamespaceRegistry namespace, Command<Boolean> command) {
-        if (!pending.add(namespace.name())) {
+        if (!splits.hasConflictEnded(namespace, state.leader()) || !pending.add(namespace.name())) {
             return;
         }
+        ClearConflict command = new ClearConflict(state.leader());
         namespace.submit(command).whenComplete((applied, failure) -> {
             pending.remove(namespace.name());
             if (failure != null) {

@@ -11,7 +11,6 @@ import io.rollcall.server.api.registry.ReadService;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.error.Refusal;
-import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LostBranchDetector;
@@ -26,6 +25,7 @@ import io.rollcall.server.registry.watch.Subscription;
 import io.rollcall.v1.WatchNodesRequest;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Implements the WatchNodes RPC. Thread-safe. The caller's identity is read from the current gRPC context. */
 public final class WatchService {
@@ -56,8 +56,14 @@ public final class WatchService {
         Caller caller = CurrentCall.caller();
         NamespaceName namespace = caller.namespace();
         ServerCallStreamObserver<EncodedReply> stream = (ServerCallStreamObserver<EncodedReply>) reply;
-        CompletableFuture<Subscription> subscribed =
-                subscribe(request, awaitState(request, registry.of(namespace)), caller, stream);
+        CompletableFuture<NamespaceState> state = awaitState(request, registry.of(namespace));
+        Function<NamespaceState, Subscription> subscribe = reached -> feed.subscribe(
+                namespace,
+                resumePoint(request, namespace, reached, caller),
+                new WatchMessages(stream, shared, namespace));
+        CompletableFuture<Subscription> subscribed = state.isDone()
+                ? CompletableFuture.completedFuture(subscribe.apply(state.join()))
+                : state.thenApplyAsync(subscribe, feed.pool());
         DeferredSubscription subscription = new DeferredSubscription();
         stream.setOnCancelHandler(subscription::cancel);
         // The gateway may close the call itself, for example when the caller's credentials expire.
@@ -80,22 +86,6 @@ public final class WatchService {
     }
 
     /**
-     * Creates the subscription once the namespace state is available.
-     *
-     * @throws RefusedException if the state is already available and the namespace has reached its limit of watchers.
-     *     If the state becomes available later, the same exception is reported through the returned future.
-     */
-    private CompletableFuture<Subscription> subscribe(
-            WatchNodesRequest request,
-            CompletableFuture<NamespaceState> state,
-            Caller caller,
-            ServerCallStreamObserver<EncodedReply> stream) {
-        return state.isDone()
-                ? CompletableFuture.completedFuture(subscribe(request, state.join(), caller, stream))
-                : state.thenApplyAsync(reached -> subscribe(request, reached, caller, stream), feed.pool());
-    }
-
-    /**
      * Returns the last revision that the watcher has seen. Returns 0 if the watcher has seen no revision, or if the
      * registry id in the request differs from this registry's id.
      */
@@ -104,16 +94,6 @@ public final class WatchService {
             throw Refusal.BAD_FIELD.because("after_revision: " + request.getAfterRevision() + " (expected: 0 or more)");
         }
         return request.getRegistryId().equals(registry.id()) ? request.getAfterRevision() : 0;
-    }
-
-    private Subscription subscribe(
-            WatchNodesRequest request,
-            NamespaceState state,
-            Caller caller,
-            ServerCallStreamObserver<EncodedReply> stream) {
-        NamespaceName namespace = caller.namespace();
-        ResumePoint from = resumePoint(request, namespace, state, caller);
-        return feed.subscribe(namespace, from, new WatchMessages(stream, shared, namespace));
     }
 
     private ResumePoint resumePoint(

@@ -70,7 +70,7 @@ public final class OpenFilesAlarm {
      * once a second.
      */
     public void check() {
-        if (alarms.all().stream().noneMatch(alarm -> alarm.subject().equals(SUBJECT))) {
+        if (!alarms.isActive(SUBJECT)) {
             healthyChecks = 0;
             return;
         }

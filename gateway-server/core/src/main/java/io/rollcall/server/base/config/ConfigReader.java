@@ -51,7 +51,9 @@ public final class ConfigReader {
     }
 
     private GatewayConfig read() {
-        ConfigSection.rejectUnknownKeys(file.root(), "", union(Setting.names(), NAMESPACES), problems);
+        List<String> knownKeys = new ArrayList<>(Setting.names());
+        knownKeys.add(NAMESPACES);
+        ConfigSection.rejectUnknownKeys(file.root(), "", knownKeys, problems);
         Setting.all().forEach(this::read);
         useIssuedCertificates();
         fitConnectionsToOpenFiles();
@@ -318,11 +320,5 @@ public final class ConfigReader {
         } catch (IllegalArgumentException e) {
             problems.add(setting.name() + ": '" + text + "' (" + e.getMessage() + ")");
         }
-    }
-
-    private static List<String> union(List<String> names, String more) {
-        List<String> all = new ArrayList<>(names);
-        all.add(more);
-        return all;
     }
 }

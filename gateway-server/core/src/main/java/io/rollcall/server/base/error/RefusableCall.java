@@ -8,7 +8,6 @@ import io.rollcall.server.base.identity.LogSubject;
 import io.rollcall.server.base.threads.OutOfMemory;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,17 +21,13 @@ import org.slf4j.LoggerFactory;
 final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final Logger log = LoggerFactory.getLogger(RefusableCall.class);
 
-    private final Shared shared;
+    private final RefusalInterceptor interceptor;
     private boolean isClosed; // Guarded by "this", so no thread can send once the call starts closing.
 
-    RefusableCall(ServerCall<Q, R> call, Shared shared) {
+    RefusableCall(ServerCall<Q, R> call, RefusalInterceptor interceptor) {
         super(call);
-        this.shared = shared;
+        this.interceptor = interceptor;
     }
-
-    /** The dependencies that all calls share. */
-    record Shared(
-            RandomGenerator incidents, RefusalThrottle throttle, RefusalListener listener, ReplyBudget replyBudget) {}
 
     /** Closes the call because of an exception. Unexpected exceptions are logged even if the call is already closed. */
     void refuse(Throwable thrown) {
@@ -56,7 +51,8 @@ final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             isClosed = true;
         }
         notifyListener(refusal);
-        shared.throttle()
+        interceptor
+                .throttle()
                 .throttleCall(
                         getAttributes(),
                         () -> super.close(RefusalStatus.status(refusal), RefusalStatus.trailers(refusal)));
@@ -70,7 +66,7 @@ final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private void notifyListener(RefusedException refusal) {
-        shared.listener().onRefused(getAttributes(), getMethodDescriptor().getFullMethodName(), refusal);
+        interceptor.listener().onRefused(getAttributes(), getMethodDescriptor().getFullMethodName(), refusal);
     }
 
     private synchronized boolean closeOnce(Status status, Metadata trailers) {
@@ -92,7 +88,7 @@ final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     @Override
     public synchronized void sendMessage(R message) {
         if (!isClosed) {
-            shared.replyBudget().require(message);
+            interceptor.replyBudget().require(message);
             super.sendMessage(message);
         }
     }
@@ -108,7 +104,7 @@ final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private RefusedException incident(Throwable cause) {
-        String number = HexFormat.of().toHexDigits(shared.incidents().nextInt());
+        String number = HexFormat.of().toHexDigits(interceptor.incidents().nextInt());
         LogSubject caller =
                 Objects.requireNonNullElse(getAttributes().get(RefusalInterceptor.CALLER), LogSubject.UNKNOWN);
         caller.addTo(log.atError())

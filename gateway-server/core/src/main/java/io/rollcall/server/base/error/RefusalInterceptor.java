@@ -13,28 +13,22 @@ import java.util.random.RandomGenerator;
  * {@link RefusedException} is mapped to its status and trailers. Running out of off-heap memory is reported as
  * {@link Refusal#OUT_OF_MEMORY}. Anything else, including an {@link Error}, is treated as a bug: the caller receives
  * {@link Refusal#INTERNAL} with a random incident number, and the stack trace is logged with the same number.
+ *
+ * @param incidents generates incident numbers; must be thread-safe
+ * @param throttle delays the refusals of calls that never reach a service
+ * @param listener notified of each refusal
+ * @param replyBudget checked before each reply is sent
  */
-public final class RefusalInterceptor implements ServerInterceptor {
+public record RefusalInterceptor(
+        RandomGenerator incidents, RefusalThrottle throttle, RefusalListener listener, ReplyBudget replyBudget)
+        implements ServerInterceptor {
     /** The connection attribute that identifies an authenticated caller in the log entry of an incident. */
     public static final Attributes.Key<LogSubject> CALLER = Attributes.Key.create("rollcall-logged-caller");
-
-    private final RefusableCall.Shared shared;
-
-    /**
-     * @param incidents generates incident numbers; must be thread-safe
-     * @param throttle delays the refusals of calls that never reach a service
-     * @param listener notified of each refusal
-     * @param replyBudget checked before each reply is sent
-     */
-    public RefusalInterceptor(
-            RandomGenerator incidents, RefusalThrottle throttle, RefusalListener listener, ReplyBudget replyBudget) {
-        this.shared = new RefusableCall.Shared(incidents, throttle, listener, replyBudget);
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        RefusableCall<Q, R> refusable = new RefusableCall<>(call, shared);
+        RefusableCall<Q, R> refusable = new RefusableCall<>(call, this);
         try {
             return new ExceptionHandlingListener<>(next.startCall(refusable, headers), refusable);
         } catch (RuntimeException | Error e) {

@@ -17,11 +17,8 @@ public final class WatchedThreadPool extends ThreadPoolExecutor {
      * @param watchdog the watchdog that monitors the threads
      */
     public WatchedThreadPool(String name, int threads, Watchdog watchdog) {
-        super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-            Thread thread = new Thread(() -> runMonitored(name, watchdog, work), name);
-            thread.setDaemon(true);
-            return thread;
-        });
+        super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> SharedExecutors.daemon(name)
+                .newThread(() -> runMonitored(name, watchdog, work)));
     }
 
     private static void runMonitored(String name, Watchdog watchdog, Runnable work) {
