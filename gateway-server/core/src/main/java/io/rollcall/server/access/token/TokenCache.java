@@ -41,7 +41,13 @@ public final class TokenCache {
         long generation();
     }
 
-    private record CacheKey(String thumbprint, String header) {}
+    private record CacheKey(String thumbprint, String header) {
+        /** Omits the header, which is a secret. */
+        @Override
+        public String toString() {
+            return thumbprint;
+        }
+    }
 
     private final LongAdder verifications = new LongAdder();
 

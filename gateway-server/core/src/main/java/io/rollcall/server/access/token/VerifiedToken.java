@@ -18,4 +18,10 @@ public record VerifiedToken(
     boolean isValidFor(String header, long generation, long nowMillis) {
         return nowMillis < validUntilMillis && this.generation == generation && this.header.equals(header);
     }
+
+    /** Omits the header, which is a secret. */
+    @Override
+    public String toString() {
+        return "VerifiedToken[" + id + "]";
+    }
 }
