@@ -1,7 +1,6 @@
 package io.rollcall.client;
 
 import io.rollcall.v1.LeaderState;
-import io.rollcall.v1.WatchChange;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -65,20 +64,5 @@ public sealed interface ClusterChange {
                     WireIds.of(state.hasBootstrapNodeId(), state.getBootstrapNodeId()),
                     state.getConfirmed());
         }
-    }
-
-    /**
-     * Converts a change from its wire form. Returns empty if this client version does not recognize the kind of change.
-     */
-    static Optional<ClusterChange> of(WatchChange change) {
-        long revision = change.getRevision();
-        return Optional.ofNullable(
-                switch (change.getChangeCase()) {
-                    case NODE -> new NodeChanged(revision, Node.of(change.getNode()));
-                    case REMOVED_NODE_ID -> new NodeRemoved(revision, change.getRemovedNodeId());
-                    case LEADER -> new LeaderChanged(revision, Leader.of(change.getLeader()));
-                    case BOOTSTRAP -> new BootstrapChanged(revision, BootstrapState.of(change.getBootstrap()));
-                    case CHANGE_NOT_SET -> null;
-                });
     }
 }

@@ -22,12 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enrolls a credentials directory and renews it. An application that uses a {@link GatewayClient} does not need this
- * class: it calls {@link GatewayClientBuilder#enroll}, and the client renews the directory. This class is for tools,
- * such as a sidecar that maintains the files for another program.
+ * Enrolls a credentials directory and renews it. An application calls {@link GatewayClientBuilder#enroll} instead, and
+ * its client renews the directory.
  *
  * <p>Thread-safe. Several processes may use the same directory. Methods throw {@link EnrollmentException} if a request
  * fails or the directory cannot be written, and {@link CredentialsException} if a file cannot be read.
+ *
+ * <p><b>Not API.</b> This type is public only for Rollcall's command line, and may change in any release.
  */
 public final class Enrollment {
     private static final Logger log = LoggerFactory.getLogger(Enrollment.class);
@@ -223,13 +224,9 @@ public final class Enrollment {
         }
     }
 
-    /** Renews the credentials now, even if they have expired, and replaces the files atomically. */
-    public EnrollmentState renew() {
-        return renewAt(List.of());
-    }
-
     /**
-     * Like {@link #renew}, for a directory that has missed a move of the gateways. Its CAs must verify the server.
+     * Renews the credentials now, even if they have expired, and replaces the files atomically. The directory's CAs
+     * must verify the server.
      *
      * @param addresses the enrollment ports as {@code host} or {@code host:port}, or none to use the stored addresses.
      *     The default port is that of the first stored address.

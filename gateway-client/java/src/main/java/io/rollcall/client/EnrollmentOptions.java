@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The options of {@link Enrollment#enroll(String, EnrollmentOptions)}.
+ * The options of {@link GatewayClientBuilder#enroll(String, Path, EnrollmentOptions)}.
  *
  * @param kubernetesToken the file with a pod's service account token, which each renewal reads again. It requires the
  *     namespace's join token for pods, which has no secret.

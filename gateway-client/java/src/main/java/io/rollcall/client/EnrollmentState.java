@@ -8,6 +8,8 @@ import java.util.Optional;
 /**
  * The result of the latest enrollment or renewal of a credentials directory.
  *
+ * <p><b>Not API.</b> This type is public only for Rollcall's command line, and may change in any release.
+ *
  * @param identity such as {@code node/3}, {@code operator/ana} or {@code reader/prometheus}
  * @param targets the {@code host:port} addresses of the gateways' node ports
  * @param enrollAddresses the {@code host:port} addresses for the next renewal

@@ -297,6 +297,9 @@ public final class GatewayClient implements AutoCloseable {
      * Reports to the gateway which node is the leader. The report uses the session that is currently registered for
      * this client's node, even if another process created that session.
      *
+     * <p><b>Not API.</b> This method is public only for Rollcall's command line, and may change in any release. An
+     * application calls {@link ClusterMember#reportLeader}.
+     *
      * @param term the Raft term in which the leader was elected, at least 1
      * @throws GatewayException if the gateway refused the call or was unreachable. A report with an outdated term does
      *     not cause an exception; check {@link LeaderReport#accepted}.

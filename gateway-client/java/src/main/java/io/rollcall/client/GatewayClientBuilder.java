@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.grpc.ClientInterceptor;
+import io.rollcall.join.JoinToken;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -23,6 +24,8 @@ public final class GatewayClientBuilder {
     private OptionalInt plaintextNodeId = OptionalInt.empty();
     private CallLimits limits = CallLimits.DEFAULT;
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
+
+    private record JoinRequest(JoinToken token, Path directory, EnrollmentOptions options) {}
 
     GatewayClientBuilder() {}
 
@@ -49,15 +52,15 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Makes {@link #build} enroll the directory by the rule of {@link Enrollment#enroll(String, EnrollmentOptions)}.
-     * An application can pass the same join token at every start, even after it has expired.
-     * The client renews the credentials automatically, and needs no {@link #target}.
+     * Makes {@link #build} enroll the directory. An enrolled directory uses the token only if the gateway has forgotten
+     * its key, or the key has expired. An application can therefore pass the same join token at every start, even
+     * after the token has expired. The client renews the credentials automatically, and needs no {@link #target}.
      *
      * @param directory where the key and the credentials are stored. It is created if it does not exist.
      * @throws IllegalArgumentException if the text is not a join token with a secret
      */
     public GatewayClientBuilder enroll(String joinToken, Path directory) {
-        return enroll(JoinRequest.of(joinToken, directory, Optional.empty()));
+        return enroll(joinToken, directory, EnrollmentOptions.DEFAULT);
     }
 
     /**
@@ -67,13 +70,14 @@ public final class GatewayClientBuilder {
      * @param kubernetesToken the file with the pod's service account token
      */
     public GatewayClientBuilder enroll(String joinToken, Path directory, Path kubernetesToken) {
-        return enroll(JoinRequest.of(joinToken, directory, Optional.of(kubernetesToken)));
+        return enroll(
+                joinToken, directory, new EnrollmentOptions(Optional.of(kubernetesToken), Optional.empty(), false));
     }
 
-    private GatewayClientBuilder enroll(JoinRequest request) {
-        credentials(NodeCredentials.fromDirectory(
-                request.directory(), request.directory().resolve(EnrollmentDirectory.GATEWAY_CA)));
-        this.joinRequest = request;
+    /** Like {@link #enroll(String, Path)}, but can also set the machine's name or replace credentials. */
+    public GatewayClientBuilder enroll(String joinToken, Path directory, EnrollmentOptions options) {
+        this.joinRequest = new JoinRequest(Enrollment.parse(joinToken, options.kubernetesToken()), directory, options);
+        this.credentials = NodeCredentials.fromDirectory(directory, directory.resolve(EnrollmentDirectory.GATEWAY_CA));
         return this;
     }
 
@@ -105,7 +109,7 @@ public final class GatewayClientBuilder {
             throw new IllegalArgumentException("join-token: missing (kubernetes-token is set, which requires it)");
         }
         return joinToken.isPresent()
-                ? enroll(JoinRequest.of(joinToken.get(), directory, kubernetesToken))
+                ? enroll(joinToken.get(), directory, new EnrollmentOptions(kubernetesToken, Optional.empty(), false))
                 : credentials(NodeCredentials.fromDirectory(directory));
     }
 
@@ -117,14 +121,6 @@ public final class GatewayClientBuilder {
         this.credentials = credentials;
         this.joinRequest = null;
         return this;
-    }
-
-    /**
-     * Sets the client's credential files: the client certificate, its private key, the CA certificates that verify the
-     * gateway, and the token. The first three files are in PEM format.
-     */
-    public GatewayClientBuilder credentials(Path certificate, Path key, Path caCertificates, Path token) {
-        return credentials(new NodeCredentials(certificate, key, caCertificates, token));
     }
 
     /**

@@ -14,11 +14,6 @@ import java.time.Instant;
  */
 public record Health(String status, Instant time, String version, Duration age) {
 
-    /** Returns whether the gateway reports itself as healthy. */
-    public boolean isHealthy() {
-        return status.equals("healthy");
-    }
-
     static Health of(HealthCheckResponse reply) {
         return new Health(
                 reply.getStatus(),

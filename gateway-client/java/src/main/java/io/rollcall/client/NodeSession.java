@@ -1,7 +1,6 @@
 package io.rollcall.client;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -42,24 +41,6 @@ public sealed class NodeSession implements AutoCloseable permits DiscoverySessio
      */
     public long epoch() {
         return registration().epoch();
-    }
-
-    /** Returns the namespace's revision as of the session's latest registration. */
-    public Revision revision() {
-        return registration().revision();
-    }
-
-    /** Returns the leader as of the latest registration; {@link GatewayClient#leader} returns the current one. */
-    public Optional<Node> leader() {
-        return registration().leader();
-    }
-
-    /**
-     * Returns the namespace's other nodes as of the latest registration. For the current list, use
-     * {@link GatewayClient#nodes}.
-     */
-    public List<Node> members() {
-        return registration().members();
     }
 
     /** Returns the state of the session. */

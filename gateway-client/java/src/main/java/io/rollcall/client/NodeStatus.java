@@ -4,16 +4,12 @@ import java.util.Locale;
 
 /** A node's status, as seen by the gateway. */
 public enum NodeStatus {
-    /** The node is joining the cluster. Only legacy gateways report this status. */
-    JOINING,
     /** The node has sent a heartbeat recently. */
     ACTIVE,
     /** The node has missed heartbeats or its heartbeat stream broke, but its lease has not expired yet. */
     SUSPECTED,
     /** The node's lease has expired. */
     FAILED,
-    /** The node is leaving the cluster. Only legacy gateways report this status. */
-    LEAVING,
     /** A status that this client version does not recognize. */
     OTHER;
 

@@ -65,6 +65,8 @@ public final class PeerTls {
     /**
      * Parses an adapter's setting {@code peer-tls}, which is false if it is null.
      *
+     * <p><b>Not API.</b> This method is public only for Rollcall's adapters, and may change in any release.
+     *
      * @throws IllegalArgumentException unless the value is {@code true} or {@code false}, so that a typo cannot
      *     disable TLS
      */

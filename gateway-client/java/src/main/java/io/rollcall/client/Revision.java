@@ -17,11 +17,6 @@ import com.google.protobuf.Message;
  */
 public record Revision(String registryId, long epoch, long number, long branch) {
 
-    /** Creates a revision with {@code branch} set to 0, which means that the branch is unknown. */
-    public Revision(String registryId, long epoch, long number) {
-        this(registryId, epoch, number, 0);
-    }
-
     /** Reads the revision from a reply of any type. Every reply type has the same four revision fields. */
     static Revision of(Message reply) {
         Descriptor type = reply.getDescriptorForType();

@@ -21,13 +21,6 @@ public interface SessionListener {
     default void registered(Registration registration) {}
 
     /**
-     * Called after {@link #registered} if this node must bootstrap the cluster. A node can also become the bootstrap
-     * node when its session registers again. That happens after an operator resets the namespace's bootstrap state, or
-     * after the original bootstrap node fails before forming the cluster.
-     */
-    default void becameBootstrap(Registration registration) {}
-
-    /**
      * Called each time a heartbeat fails, meaning that no gateway acknowledged it. The node's lease lasts for
      * {@link Registration#nodeTimeout} after the last acknowledged heartbeat.
      */

@@ -48,9 +48,6 @@ final class SessionNotifier {
                 registration.bootstrap());
         onChange.run();
         invokeListener(() -> listener.registered(registration));
-        if (registration.bootstrap()) {
-            invokeListener(() -> listener.becameBootstrap(registration));
-        }
     }
 
     void heartbeatLost(GatewayException cause) {

@@ -126,20 +126,26 @@ final class ViewAssembler {
                 throw new GapException(
                         "received a change at revision " + message.getRevision() + " (expected: " + last + ")");
             }
-            ClusterChange change = ClusterChange.of(message).orElse(null);
-            if (change == null) {
-                continue; // A newer gateway may send other kinds of changes. They only advance the revision.
+            switch (message.getChangeCase()) {
+                case NODE -> {
+                    Node node = Node.of(message.getNode());
+                    nodes.put(node.id(), node);
+                    changes.add(new ClusterChange.NodeChanged(last, node));
+                }
+                case REMOVED_NODE_ID -> {
+                    nodes.remove(message.getRemovedNodeId());
+                    changes.add(new ClusterChange.NodeRemoved(last, message.getRemovedNodeId()));
+                }
+                case LEADER -> {
+                    leader = ClusterChange.Leader.of(message.getLeader());
+                    changes.add(new ClusterChange.LeaderChanged(last, leader));
+                }
+                case BOOTSTRAP -> {
+                    bootstrap = ClusterChange.BootstrapState.of(message.getBootstrap());
+                    changes.add(new ClusterChange.BootstrapChanged(last, bootstrap));
+                }
+                case CHANGE_NOT_SET -> {} // A newer gateway's other kinds of changes only advance the revision.
             }
-            if (change instanceof ClusterChange.NodeChanged changed) {
-                nodes.put(changed.node().id(), changed.node());
-            } else if (change instanceof ClusterChange.NodeRemoved removed) {
-                nodes.remove(removed.nodeId());
-            } else if (change instanceof ClusterChange.LeaderChanged changed) {
-                leader = changed.leader();
-            } else if (change instanceof ClusterChange.BootstrapChanged changed) {
-                bootstrap = changed.bootstrap();
-            }
-            changes.add(change);
         }
         if (messages.isEmpty()
                 || revision.number() != last

@@ -59,6 +59,9 @@
  * <p><b>5. Leave.</b> Closing the client deregisters the node. In your tests, use
  * {@code FakeGateway}, from {@code rollcall-client-testing}, instead of a real gateway.
  *
+ * <p><b>Compatibility.</b> The public types of this package are the API, except where their Javadoc states "Not API".
+ * A later release may add components to the records that the client returns, so their constructors are not API.
+ *
  * <p>The internal structure, in which each arrow points from a class to a class that it uses:
  *
  * <pre>

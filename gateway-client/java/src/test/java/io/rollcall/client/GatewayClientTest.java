@@ -68,7 +68,7 @@ class GatewayClientTest {
         }
         try (FakeGateway up = FakeGateway.start();
                 GatewayClient client = clientOf(Eventually.TIMEOUT, down, up.target())) {
-            assertThat(client.health().isHealthy()).isTrue();
+            assertThat(client.health().status()).isEqualTo("healthy");
             assertThat(client.stats().total()).isZero();
         }
     }

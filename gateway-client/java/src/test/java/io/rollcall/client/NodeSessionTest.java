@@ -70,7 +70,7 @@ class NodeSessionTest {
         assertThat(session.nodeId()).isEqualTo(7);
         assertThat(session.isBootstrap()).isTrue();
         assertThat(session.epoch()).isEqualTo(1);
-        assertThat(session.members()).isEmpty();
+        assertThat(session.registration().members()).isEmpty();
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
         assertThat(client.nodes().nodes()).singleElement().satisfies(node -> {
             assertThat(node.host()).isEqualTo("10.0.0.7");

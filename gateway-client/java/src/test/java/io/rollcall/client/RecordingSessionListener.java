@@ -18,11 +18,9 @@ final class RecordingSessionListener implements SessionListener {
     @Override
     public void registered(Registration registration) {
         callbacks.add("registered");
-    }
-
-    @Override
-    public void becameBootstrap(Registration registration) {
-        bootstrapEpochs.add(registration.epoch());
+        if (registration.bootstrap()) {
+            bootstrapEpochs.add(registration.epoch());
+        }
     }
 
     @Override

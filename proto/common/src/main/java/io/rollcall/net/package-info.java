@@ -1,4 +1,8 @@
-/** Hosts, ports and routes, using only the JDK. Shared by the gateway, the console and the client. */
+/**
+ * Hosts, ports and routes, using only the JDK. Shared by the gateway, the console and the client.
+ *
+ * <p><b>Not API.</b> Only Rollcall's own modules may use this package, which may change in any release.
+ */
 @NullMarked
 package io.rollcall.net;
 

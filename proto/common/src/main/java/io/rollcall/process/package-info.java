@@ -1,4 +1,8 @@
-/** Signal handling for the command line and the demo, and the status of a supervised server. */
+/**
+ * Signal handling for the command line and the demo, and the status of a supervised server.
+ *
+ * <p><b>Not API.</b> Only Rollcall's own modules may use this package, which may change in any release.
+ */
 @NullMarked
 package io.rollcall.process;
 

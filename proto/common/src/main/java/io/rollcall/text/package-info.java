@@ -1,4 +1,8 @@
-/** Makes untrusted text safe to print. */
+/**
+ * Makes untrusted text safe to print.
+ *
+ * <p><b>Not API.</b> Only Rollcall's own modules may use this package, which may change in any release.
+ */
 @NullMarked
 package io.rollcall.text;
 

@@ -11,7 +11,9 @@ import com.hazelcast.spi.impl.servicemanager.ServiceDescriptorProvider;
 /**
  * Gives a member's discovery strategy access to that member, which the discovery SPI does not provide. Hazelcast loads
  * this class as a service of every member, so it needs no configuration. It has no effect on members that do not use
- * {@link RollcallDiscoveryStrategy}. Applications must not use this class.
+ * {@link RollcallDiscoveryStrategy}.
+ *
+ * <p><b>Not API.</b> This class is public only for Hazelcast's service loader, and may change in any release.
  */
 public final class MemberHook implements ServiceDescriptorProvider, ServiceDescriptor {
     @Override

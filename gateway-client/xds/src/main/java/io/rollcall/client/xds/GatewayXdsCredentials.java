@@ -24,6 +24,9 @@ import java.util.TreeSet;
  * <p>The optional setting {@code server_name} is the name to expect in the gateway's certificate. Set it if that name
  * differs from the host in {@code server_uri}. The files are reloaded when they change, as described in
  * {@link NodeCredentials}. The settings have the same names as those of gRPC's built-in credentials (gRFC A65, A97).
+ *
+ * <p><b>Not API.</b> This class is public only for gRPC's service loader, and may change in any release. The type
+ * {@code rollcall} and its settings are stable.
  */
 public final class GatewayXdsCredentials extends XdsCredentialsProvider {
     static final String TYPE = "rollcall";

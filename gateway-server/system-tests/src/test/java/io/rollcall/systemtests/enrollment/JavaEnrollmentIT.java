@@ -133,7 +133,7 @@ class JavaEnrollmentIT {
                         new RecordingNode(builder().target(relay.target()).build())) {
             await().until(() -> node.events.contains("snapshot"));
             for (long term = 1; term <= 3; term++) {
-                otherProcess.renew();
+                otherProcess.renewAt(List.of());
                 node.session.reportLeader(1, OptionalLong.of(term));
                 String event = "term " + term;
                 await().until(() -> node.events.contains(event) && relay.connections() == 1);

@@ -155,7 +155,9 @@ class RenewalIT {
         GatewayClient returned = open(GatewayClient.builder()
                 .credentials(NodeCredentials.fromDirectory(dir.resolve("offline")))
                 .build());
-        assertThat(returned.register(NodeDescription.of("10.0.0.4", 5000)).members())
+        assertThat(returned.register(NodeDescription.of("10.0.0.4", 5000))
+                        .registration()
+                        .members())
                 .hasSize(RUNNING.size());
         assertThat(enrollment("offline-python").state().orElseThrow().expiresAt())
                 .isBefore(Instant.now().minusSeconds(60));

@@ -118,9 +118,9 @@ class RolloutIT {
         assertThat(outdated()).containsExactly("node/1");
         assertCas("1.1.2");
 
-        first.renew();
+        first.renewAt(List.of());
         assertCas("1.2.2");
-        first.renew();
+        first.renewAt(List.of());
         assertCas("1.2.2");
         admin.revoke(namespace, IdentityName.node(2));
         assertCas("2.2.2");
@@ -215,7 +215,7 @@ class RolloutIT {
         missAMove();
         try (GatewayClient client = builder().build()) {
             assertThatThrownBy(client::stats).hasMessageContaining("[::1]");
-            assertThatThrownBy(enrollment::renew).hasMessageContaining("--address");
+            assertThatThrownBy(() -> enrollment.renewAt(List.of())).hasMessageContaining("--address");
 
             enrollment.renewAt(List.of("localhost"));
 
@@ -243,7 +243,8 @@ class RolloutIT {
             Enrollment enrollment = Enrollment.in(dir, TIMEOUT);
             enrollment.enroll(new JoinToken(List.of(working), token.namespace(), token.pin(), token.secret()).format());
 
-            assertThat(enrollment.renew().enrollAddresses()).containsExactly("localhost:1", working.toString());
+            assertThat(enrollment.renewAt(List.of()).enrollAddresses())
+                    .containsExactly("localhost:1", working.toString());
         }
     }
 

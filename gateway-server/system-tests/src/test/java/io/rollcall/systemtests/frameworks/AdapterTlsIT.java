@@ -249,7 +249,7 @@ class AdapterTlsIT {
 
         // The certificates must outlast the frameworks' delays before they reconnect.
         for (int id = 1; id <= 3; id++) {
-            Enrollment.in(dir.resolve("node-" + id), JvmSetup.TIMEOUT).renew();
+            Enrollment.in(dir.resolve("node-" + id), JvmSetup.TIMEOUT).renewAt(List.of());
         }
         admin.close();
         wire.resetConnections();

@@ -262,7 +262,7 @@ class PeerTlsIT {
 
         admin.admin().rotateCa(EnrollingGateway.ADMIN, namespace, false);
         for (int renewal = 0; renewal < 6; renewal++) {
-            nodes.get(renewal % 2).renew();
+            nodes.get(renewal % 2).renewAt(List.of());
             gateway.maintainEnrollment();
             connect(first, second);
             connect(second, first);
