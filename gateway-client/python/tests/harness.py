@@ -91,7 +91,7 @@ def code_blocks(page: Path, heading: str) -> List[str]:
 def await_heartbeats(session: NodeSession, count: int) -> None:
     """Waits until the gateway has acknowledged the given number of additional heartbeats."""
     for _ in range(count):
-        eventually(lambda before=session.last_response_at: session.last_response_at != before, "a heartbeat")
+        eventually(lambda before=session._last_response_at: session._last_response_at != before, "a heartbeat")
 
 
 class DevCerts:

@@ -52,7 +52,7 @@ class AsyncioTest(GatewayCase):
         for name in aio.__all__:
             ours, blocking = getattr(aio, name), getattr(rollcall, name)
             for method, function in inspect.getmembers(blocking, inspect.isfunction):
-                if not method.startswith("_") and method != "heartbeat":
+                if not method.startswith("_"):
                     self.assertEqual(parameters(function), parameters(getattr(ours, method)), method)
 
     @on_event_loop
@@ -64,7 +64,7 @@ class AsyncioTest(GatewayCase):
                 self.assertEqual({"round": "1"}, (await waiting).nodes[1].metadata)
                 self.assertIsNone((await client.leader()).leader)
                 self.assertFalse((await client.stats()).bootstrap_initiated)
-                session._session.heartbeat_interval = 0.02
+                session._session._heartbeat_interval = 0.02
                 await_heartbeats(session._session, 2)
             self.assertEqual([], await client.nodes())
             with self.assertRaises(TimeoutError):

@@ -105,8 +105,9 @@ class ArgumentTest(unittest.TestCase):
                 )
             self.assert_refused(session.update, {}, ("address", ("10.0.0.1",), TypeError))
             self.assert_refused(session.close, {}, ("remove", "no", TypeError))
-            for owner in (session, GRPCGatewayClient("localhost", 1)):
-                set_interval = partial(setattr, owner, "heartbeat_interval")
+            legacy = GRPCGatewayClient("localhost", 1)
+            for owner, name in ((session, "_heartbeat_interval"), (legacy, "heartbeat_interval")):
+                set_interval = partial(setattr, owner, name)
                 self.assertRaisesRegex(TypeError, "^heartbeat_interval", set_interval, "5")
                 self.assertRaisesRegex(ValueError, "^heartbeat_interval", set_interval, -1)
             self.assert_refused(member.update_metadata, {}, *(("metadata", value, TypeError) for value in (None, "")))

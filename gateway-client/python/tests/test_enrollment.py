@@ -193,7 +193,7 @@ class EnrollmentTest(GatewayCase):
         self.gateway.administer(f"/{self.name}/remove-nodes", nodes=["node/1"], reason="test")
         with mock.patch("os.replace", side_effect=KeyboardInterrupt):
             self.assertRaises(KeyboardInterrupt, self.enroll, token, "node")
-        self.assertTrue(enroll(token, directory, timeout=TIMEOUT).read().identity.is_ephemeral)
+        self.assertTrue(enroll(token, directory, timeout=TIMEOUT)._read().identity.is_ephemeral)
 
     def test_only_an_ephemeral_host_whose_id_was_reused_gets_a_new_id(self):
         def lose_id(node, **options):
@@ -240,7 +240,7 @@ class EnrollmentTest(GatewayCase):
         with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._watch._log") as watch_log:
             node, observer = (self.client_of(directory, relay.target) for directory in directories)
             session = node._register_eligible("10.0.0.1", 5000, listener=listener)
-            session.heartbeat_interval = 0.05
+            session._heartbeat_interval = 0.05
             watch = observer.watch()
             watcher = threading.Thread(target=lambda: [changes.put(change) for change in watch])
             watcher.start()
@@ -266,12 +266,12 @@ class EnrollmentTest(GatewayCase):
         directory = self.enroll(self.token(), "node")
         with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._heartbeats._log") as log:
             session = self.client_of(directory, self.gateway.target).register("10.0.0.1", 5000)
-            session.heartbeat_interval = 600
+            session._heartbeat_interval = 600
             await_heartbeats(session, 1)
             for _ in range(3):
-                before = session.last_response_at
+                before = session._last_response_at
                 renew_now(directory)
-                eventually(lambda: session.last_response_at != before, "the stream has reopened")
+                eventually(lambda: session._last_response_at != before, "the stream has reopened")
         self.assertEqual([], log.mock_calls, "the session does not fall back to unary heartbeats")
 
     def test_nodes_authenticate_each_other_under_strict_verification(self):

@@ -226,7 +226,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         with mock.patch("os.replace", side_effect=KeyboardInterrupt), self.assertRaises(KeyboardInterrupt):
             enroll(self.server.token, self.directory, timeout=TIMEOUT)
         self.assertEqual("current/token.jwt", os.readlink(self.directory / "token.jwt"))
-        enroll(self.server.token, self.directory, timeout=TIMEOUT).read()
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)._read()
 
     def test_e3_a_server_with_a_truncated_ca_never_receives_the_secret(self):
         ca = self.server.ca

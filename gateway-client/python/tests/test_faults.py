@@ -38,7 +38,7 @@ class FaultTest(GatewayCase):
         for fragment in (target, *fragments):
             self.assertIn(str(fragment), str(raised.exception))
         self.assertIs(is_transient, raised.exception.is_transient, str(raised.exception))
-        self.assertIsNot(is_transient, raised.exception.needs_intervention, str(raised.exception))
+        self.assertIsNot(is_transient, raised.exception._needs_intervention, str(raised.exception))
 
     def use_credentials(self, directory):
         """Replaces the node's certificate, key and token with those in the given directory."""
@@ -125,12 +125,12 @@ class FaultTest(GatewayCase):
     def test_removing_another_node_is_denied(self):
         with self.assertRaisesRegex(GatewayError, "PERMISSION_DENIED") as raised:
             self.client(1, self.shared().target).remove(2)
-        self.assertTrue(raised.exception.needs_intervention)
+        self.assertTrue(raised.exception._needs_intervention)
 
     def test_invalid_argument_error_names_the_field(self):
         with self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*ip_address") as raised:
             self.client(1, self.shared().target).register("not a host", 5000)
-        self.assertTrue(raised.exception.needs_intervention)
+        self.assertTrue(raised.exception._needs_intervention)
 
     @mock.patch("rollcall._backoff._LONG_BACKOFF", 600)  # Only the changed file can trigger a retry in time.
     def test_permanent_session_failure_is_reported_once_and_retried_when_a_file_changes(self):
@@ -142,12 +142,12 @@ class FaultTest(GatewayCase):
         ca_file = self.directory / "ca.pem"
         good = ca_file.read_bytes()
         shutil.copy(self.untrusted.certs / "gateway" / "ca.pem", ca_file)
-        session.heartbeat_interval = 0.1
+        session._heartbeat_interval = 0.1
         eventually(lambda: len(listener.events) == 2, "the listener is notified of the failure")
         self.assertIn(f"{ca_file} does not contain that CA", listener.events[1])
         attempts = relay.accepted
         other = self.client(2, self.shared().target).register("10.0.0.2", 5000)
-        other.heartbeat_interval = 0.1
+        other._heartbeat_interval = 0.1
         await_heartbeats(other, 10)
         self.assertEqual((attempts, 2), (relay.accepted, len(listener.events)), "no retry during the long backoff")
         ca_file.write_bytes(good)

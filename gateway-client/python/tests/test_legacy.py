@@ -68,7 +68,7 @@ class LegacyClientTest(LegacyCase):
         client = self.legacy(1)
         client.heartbeat_interval = 0.1
         client.register_node(1, "10.0.0.1", 5000, [])
-        self.assertEqual((0.1, 0.1), (client.heartbeat_interval, client._session.heartbeat_interval))
+        self.assertEqual((0.1, 0.1), (client.heartbeat_interval, client._session._heartbeat_interval))
         for _ in range(3):
             before = client.last_heartbeat
             eventually(lambda before=before: client.last_heartbeat > before, "a heartbeat", within(0.9))

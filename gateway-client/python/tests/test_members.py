@@ -1,5 +1,6 @@
 """Tests cluster members against a running gateway: the ready step, epochs, the epoch file and leader reports."""
 
+import asyncio
 import contextlib
 import pickle
 import socket
@@ -8,13 +9,14 @@ import sys
 import tempfile
 import time
 import unittest
+import warnings
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
-from rollcall import EpochEndedError, EpochFile, GatewayError, SessionState
+from rollcall import EpochEndedError, EpochFile, GatewayError, SessionState, aio
 from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
 from rollcall._session_loop import SessionLoop
 from rollcall._start_finder import find_start
@@ -24,7 +26,7 @@ from test_sessions import RecordingListener
 # These programs print their start, and report ready when they receive a line.
 PYTHON_MEMBER = """
 import sys
-from rollcall import GatewayClient
+from rollcall import GatewayClient, aio
 member = GatewayClient(*sys.argv[1:]).join("10.0.0.9", 5000)
 start = member.wait_for_start()
 print(start.is_bootstrap, flush=True)
@@ -121,6 +123,24 @@ class MemberTest(GatewayCase):
         for cleanup in (process.stdin.close, process.stdout.close, process.wait, process.kill):
             self.addCleanup(cleanup)
         return process
+
+    def test_start_warns_only_if_it_is_used_without_with(self):
+        member = self.join(1)
+        for wrapper, statement in ((member, "with"), (aio.ClusterMember(member), "async with")):
+            with self.assertWarnsRegex(RuntimeWarning, f"write '{statement} member.start") as caught:
+                wrapper.start()
+            self.assertEqual(__file__, caught.filename)
+
+        async def start_another():
+            async with aio.ClusterMember(self.join(2)).start():
+                pass
+
+        with warnings.catch_warnings(record=True) as recorded:
+            warnings.simplefilter("always", RuntimeWarning)
+            with member.start():
+                pass
+            asyncio.run(start_another())
+        self.assertEqual([], [warning for warning in recorded if warning.category is RuntimeWarning])
 
     def test_b8_registered_nodes_leave_the_bootstrap_to_the_first_node_that_joins(self):
         for node_id in (1, 2):

@@ -83,15 +83,15 @@ class CredentialsTest(unittest.TestCase):
     def test_identity(self):
         with self.client() as client:
             self.assertEqual(("alpha", 1), (client.namespace, client.node_id))
-        self.assertNotIn("PRIVATE KEY", repr(Credentials.from_directory(self.directory).read()))
+        self.assertNotIn("PRIVATE KEY", repr(Credentials.from_directory(self.directory)._read()))
 
     def test_tls_receives_only_the_certificates_that_were_checked(self):
         credentials = Credentials.from_directory(self.directory)
-        before = credentials.read()
+        before = credentials._read()
         other = (self.files.certs / "beta" / "ca.pem").read_text().replace("CERTIFICATE", "X509 CERTIFICATE")
         for path in (credentials.certificate, credentials.ca_certificates):
             path.write_text(path.read_text() + other)
-        self.assertEqual(before, credentials.read())
+        self.assertEqual(before, credentials._read())
 
     @needs("openssl", "openssl")
     def test_e3_the_client_and_openssl_read_the_same_key_and_issuer(self):

@@ -133,9 +133,10 @@ class OutageTest(GatewayCase):
         self.addCleanup(watcher.join)
         self.addCleanup(watch.close)
         session = self.register(relay.target)
-        registered_at = session.last_response_at
+        registered_at = session._last_response_at
         eventually(
-            lambda: session.last_response_at > registered_at and statuses, "a heartbeat, and a watch event for the node"
+            lambda: session._last_response_at > registered_at and statuses,
+            "a heartbeat, and a watch event for the node",
         )
         before = _resource_counts()
         time.sleep(seconds)

@@ -80,7 +80,7 @@ class OutsideProjectTest(GatewayCase):
         relay.cut()
         relay.restore()  # The node's session and watch must survive the lost connection.
         with self.client(2, gateway.target).register("10.0.0.2", 5000) as other:
-            self.assertEqual([1], [member.id for member in other.members])
+            self.assertEqual([1], [member.id for member in other.registration.members])
             await_line(TWO_MEMBERS)
         eventually(lambda: re.match(ONE_MEMBER, lines[-1]), "node 2 has left")
         with self.client(2, gateway.target).join("10.0.0.2", 5000) as member:

@@ -12,7 +12,7 @@ from rollcall import GatewayClient
 with GatewayClient(*sys.argv[2:]) as client, client.register("10.0.0.1", 5000) as session:
     before = session.registration
     getattr(ctypes, sys.argv[1])(None).sleep(2 * int(before.node_timeout))
-    session.heartbeat()
+    session._heartbeat()
     print(session.state.value, session.registration.incarnation == before.incarnation)
 """
 

@@ -74,7 +74,7 @@ class RendezvousTest(AgentCase):
 
         self.operator(self.gateway).remove(2)
         eventually(lambda: second.restart_reasons() == 1, "the loss is noticed")
-        first._session.heartbeat_interval = 0.02
+        first._session._heartbeat_interval = 0.02
         eventually(lambda: first.is_closed, "the removed agent notices its removal")
         self.assertRaisesRegex(ClosedError, "removed", first.restart_reasons)
         joining += self.enter(second)

@@ -52,21 +52,21 @@ class SessionTest(GatewayCase):
         session = client.register("10.0.0.1", 5000, listener=listener)
         listener.registered.side_effect = lambda _: session.update(metadata={"updated": "yes"})
         self.operator(gateway).reset_bootstrap("a test", force=True)
-        session.heartbeat()
+        session._heartbeat()
         self.assertEqual([{"updated": "yes"}], [node.metadata for node in client.nodes()])
         self.assertEqual(2, listener.registered.call_count)
 
     def test_a_session_does_not_draw_from_the_global_random_generator(self):
         client = self.client(1, self.shared().target)
         before = random.getstate()
-        client.register("10.0.0.1", 5000).heartbeat()
+        client.register("10.0.0.1", 5000)._heartbeat()
         self.assertTrue(before == random.getstate())
 
     @mock.patch("rollcall._session_loop._CLEANUP_TIMEOUT", TIMEOUT)
     def test_a_registration_that_is_interrupted_or_loses_its_reply_is_removed(self):
         client = self.client(1, self.shared().target)
         for failure in (KeyboardInterrupt(), GatewayError("no reply", "DEADLINE_EXCEEDED")):
-            with mock.patch("rollcall._model.Registration.of", side_effect=failure):
+            with mock.patch("rollcall._model.Registration._of", side_effect=failure):
                 self.assertRaises(type(failure), client.register, "10.0.0.1", 5000, timeout=0)
             self.assertEqual([], client.nodes())
         self.assertTrue(
@@ -93,8 +93,8 @@ class SessionTest(GatewayCase):
             two = second._register_eligible("10.0.0.2", 5000)
             self.assertTrue(one.registration.is_bootstrap)
             self.assertFalse(two.registration.is_bootstrap)
-            self.assertEqual([1], [node.id for node in two.members])
-            self.assertEqual({"zone": "a"}, dict(two.members[0].metadata))
+            self.assertEqual([1], [node.id for node in two.registration.members])
+            self.assertEqual({"zone": "a"}, dict(two.registration.members[0].metadata))
             report = one.report_leader(1, term=7)
             self.assertTrue(report.accepted, report)
             self.assertFalse(two.report_leader(2, term=6).accepted)
@@ -126,7 +126,7 @@ class SessionTest(GatewayCase):
         new = self.client(1, gateway.target).register("10.0.0.9", 5000)
         eventually(lambda: old.state is SessionState.REPLACED, "the old session has ended")
         eventually(lambda: listener.events[-1] == "replaced", "the listener is notified")
-        self.assertTrue(new.heartbeat())
+        self.assertTrue(new._heartbeat())
         self.assertIs(SessionState.REGISTERED, new.state)
 
     def test_removed_node_does_not_register_again(self):
@@ -170,7 +170,7 @@ class SessionTest(GatewayCase):
             epoch = self.operator(self.shared()).reset_bootstrap("test", force=True).epoch
             updated = session.update(metadata={"zone": "a"})
         self.assertEqual((True, epoch), (updated.is_bootstrap, updated.revision.epoch))
-        self.assertTrue(session.heartbeat())
+        self.assertTrue(session._heartbeat())
         self.assertIs(updated, session.registration)
 
     def test_b7_member_of_an_unknown_epoch_is_refused_once(self):
@@ -182,7 +182,7 @@ class SessionTest(GatewayCase):
             with self.assertRaisesRegex(GatewayError, "EPOCH_UNKNOWN") as raised:
                 with client.join("10.0.0.1", 5000, epoch_file=file).start() as start:
                     self.assertTrue(start.is_restart)
-        self.assertTrue(raised.exception.needs_intervention)
+        self.assertTrue(raised.exception._needs_intervention)
         self.assertEqual(1, sum(arguments[0] is REGISTER_NODE for arguments, _ in call.call_args_list))
 
     def test_session_registers_again_after_its_lease_expires(self):
@@ -219,7 +219,7 @@ class SessionTest(GatewayCase):
         # The proxy replaces the token with a valid one.
         with _Proxy(self.shared(), self.files, self.node(1), responses_per_stream=10**6) as proxy:
             session = self.client_of(directory, proxy.target).register("10.0.0.1", 5000, listener=listener)
-            session.heartbeat_interval = 0.02
+            session._heartbeat_interval = 0.02
             eventually(lambda: proxy.streams == 1, "the stream is open")
             replace_token(age=3000, remaining=600)
             eventually(lambda: "Heartbeat" in proxy.calls, "the new token is presented")
@@ -255,18 +255,18 @@ class SessionTest(GatewayCase):
                 member.wait_for_start,
                 lambda: member.report_ready(start),
                 lambda: member.report_leader(1),
-                session.heartbeat,
+                session._heartbeat,
                 session.update,
                 member.wait_for_end,
                 lambda: session.report_leader(1),
-                lambda: setattr(session, "heartbeat_interval", 1),
+                lambda: setattr(session, "_heartbeat_interval", 1),
                 lambda: next(changes),
             ):
                 self.assertRaisesRegex(RuntimeError, "'spawn', and create a new client there", call)
             for resource in (watch, member, session, client):
                 resource.close()
         self.assertEqual([SessionState.REGISTERED] * 2, [session.state, member.state])
-        self.assertTrue(session.heartbeat())
+        self.assertTrue(session._heartbeat())
         self.assertIn(1, next(iter(watch)).view.nodes)
 
     def test_details_of_the_wrong_type_are_refused_by_name(self):
@@ -335,7 +335,7 @@ class SessionTest(GatewayCase):
     def _assert_stays_registered(self, proxy):
         session = self.client(1, proxy.target).register("10.0.0.1", 5000)
         incarnation = session.registration.incarnation
-        session.heartbeat_interval = 0.1
+        session._heartbeat_interval = 0.1
         eventually(lambda: proxy.calls.count("Heartbeat") > 5, "heartbeats are sent as unary calls")
         self.assertIs(SessionState.REGISTERED, session.state)
         self.assertEqual((incarnation, None), (session.registration.incarnation, session.disconnected_since))

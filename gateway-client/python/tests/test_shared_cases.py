@@ -71,7 +71,7 @@ class SharedCasesTest(unittest.TestCase):
             gateway.refuse("ABORTED")
         else:
             gateway.ended = pb.SessionEnd.Value(event.upper())
-        session.heartbeat_interval = 0.02
+        session._heartbeat_interval = 0.02
         eventually(lambda: listener.method_calls, "a callback")
         gateway.recover()
         if not session.state.is_terminal:

@@ -14,12 +14,16 @@ To only list a node, such as an HTTP service, use :meth:`GatewayClient.register`
 A node without credentials obtains them with :func:`enroll`.
 For asyncio, see :mod:`rollcall.aio`.
 For nodes that were written against the legacy client, see :mod:`rollcall.legacy`.
+
+The API consists of the names in each module's ``__all__``, and their members without a leading underscore. The
+constructors of the objects that a client returns are not API.
 """
 
 import importlib
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from ._client import GatewayClient
     from ._credentials import Credentials
     from ._enrollment import enroll
     from ._epoch_file import EpochFile
@@ -30,7 +34,6 @@ if TYPE_CHECKING:
     from ._session import NodeSession
     from ._session_events import SessionListener, SessionState
     from ._watch import Change, ClusterView, ClusterWatch
-    from .client import GatewayClient
 
 __all__ = [
     "Change",
@@ -71,7 +74,7 @@ if not TYPE_CHECKING:
         "_session",
         "_session_events",
         "_watch",
-        "client",
+        "_client",
     )
 
     def __getattr__(name):

@@ -19,7 +19,7 @@ _MIN_RETRIES_PER_LEASE = 5
 
 
 def needs_intervention(failure: Failure) -> bool:
-    return not isinstance(failure, GatewayError) or failure.needs_intervention
+    return not isinstance(failure, GatewayError) or failure._needs_intervention
 
 
 def retry_delay(failure: Failure, failures: int, max_backoff: float, lease: float = float("inf")) -> float:

@@ -198,7 +198,7 @@ class Calls:
         """Marks the connection as working, and passes the reply's namespace revision to the observers."""
         connection.has_responded = True
         connection.missed_deadlines = 0
-        revision = Revision.of(reply)
+        revision = Revision._of(reply)
         previous = self.position.advance(revision)
         with self._lock:
             observers = list(self._observers)
@@ -229,7 +229,7 @@ class Calls:
             self.connections.fail_over_from(connection, is_dead=is_transport_failure)
             if is_transport_failure and not connection.has_responded:
                 failure = self._with_diagnosis(connection, failure)
-        if self._renewal is not None and failure.needs_intervention and failure.code in _REFUSED_CREDENTIALS:
+        if self._renewal is not None and failure._needs_intervention and failure.code in _REFUSED_CREDENTIALS:
             self._renewal.record_refusal()
         return failure
 

@@ -74,7 +74,7 @@ class Connection:
 
     def failure(self, error: grpc.RpcError) -> GatewayError:
         """Converts the gRPC error of a call or stream on this connection into a GatewayError."""
-        return GatewayError.of(error, self.target, self._token.path)
+        return GatewayError._of(error, self.target, self._token.path)
 
     def metadata(self, needs_token: bool) -> Tuple[Tuple[str, str], ...]:
         return (self._token.header(),) if needs_token else ()
@@ -128,13 +128,13 @@ class Connections:
         self._creator_pid = os.getpid()
         self._credentials = credentials
         self._server_name = server_name
-        self._stamp = credentials.stamp()
-        files = credentials.resolved()
+        self._stamp = credentials._stamp()
+        files = credentials._resolved()
         self._is_enrolled = files != credentials  # Expired credentials of an enrolled node are renewed before a call.
         self._token = Token(files.token)
         self._token.header()
         # The gateway decides whether the credentials have expired, because this machine's clock may be wrong.
-        self._material = files.read(may_be_expired=True)
+        self._material = files._read(may_be_expired=True)
         self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
         self._hosts = {target: _host(target) for target in targets}
@@ -246,12 +246,12 @@ class Connections:
             old.retire()
 
     def _reload_credentials(self) -> List[Connection]:
-        stamp = self._credentials.stamp()
+        stamp = self._credentials._stamp()
         if stamp == self._stamp:
             return []
-        files = self._credentials.resolved()
+        files = self._credentials._resolved()
         try:
-            material = files.read(may_be_expired=self._is_enrolled)
+            material = files._read(may_be_expired=self._is_enrolled)
         except CredentialsError as e:
             # The credential files are invalid or partly written. Keep the existing connections, and read the files
             # again on the next call.
@@ -269,7 +269,7 @@ class Connections:
             )
             self._stamp = stamp
             return []
-        if self._credentials.stamp() != stamp:
+        if self._credentials._stamp() != stamp:
             return []  # The files changed while they were being read. The next call reads them again.
         self._stamp = stamp
         if material == self._material:

@@ -106,19 +106,19 @@ class Credentials:
             base / "token.jwt",
         )
 
-    def enrolled_directory(self) -> Optional[Path]:
+    def _enrolled_directory(self) -> Optional[Path]:
         """Returns the directory of these files if it is enrolled, in which case a client renews the files."""
         base = self.certificate.parent
         standard = (base / "cert.pem", base / "key.pem", base / "token.jwt")
         return base if (self.certificate, self.key, self.token) == standard and current_issue(base) else None
 
-    def resolved(self) -> "Credentials":
+    def _resolved(self) -> "Credentials":
         """Returns paths that a renewal does not change, which keeps a bound token with its certificate."""
-        base = self.enrolled_directory()
+        base = self._enrolled_directory()
         issued = base and current_issue(base)
         return replace(self, certificate=issued / "cert.pem", token=issued / "token.jwt") if issued else self
 
-    def read(self, may_be_expired: bool = False) -> TlsMaterial:
+    def _read(self, may_be_expired: bool = False) -> TlsMaterial:
         """Reads and validates the certificate, key and CA files. Raises CredentialsError if one cannot be used."""
         chain, key = read_certificates(self.certificate), read_file(self.key)
         leaf, certificate = chain[0], "".join(each.pem for each in chain).encode()
@@ -136,13 +136,13 @@ class Credentials:
         validity = Validity(self.certificate, leaf.not_before, leaf.not_after)
         return TlsMaterial(identity_of(self.certificate, leaf), certificate, key, ca_certificates, validity)
 
-    def stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
+    def _stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
         """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
         return tuple(_stamp(path) for path in (self.certificate, self.key, self.ca_certificates))
 
-    def stamp_with_token(self) -> Tuple[Tuple[int, int, int, int], ...]:
+    def _stamp_with_token(self) -> Tuple[Tuple[int, int, int, int], ...]:
         """Returns a value that changes when the certificate, key, CA or token file is replaced or modified."""
-        return (*self.stamp(), _stamp(self.token))
+        return (*self._stamp(), _stamp(self.token))
 
 
 class Token:

@@ -55,12 +55,12 @@ class GatewayError(Exception):
         return type(self), (str(self), self.code), vars(self)
 
     @property
-    def needs_intervention(self) -> bool:
+    def _needs_intervention(self) -> bool:
         """Whether retrying is pointless until the credentials, the address or the gateway's setup are corrected."""
         return not self.is_transient and (self.code in _PERMANENT or self.reason == "EPOCH_UNKNOWN")
 
     @classmethod
-    def of(cls, error: grpc.RpcError, target: str, token: Path) -> "GatewayError":
+    def _of(cls, error: grpc.RpcError, target: str, token: Path) -> "GatewayError":
         """Converts a gRPC error into a GatewayError.
 
         ``target`` is the address that was called, and ``token`` is the path of the token file.

@@ -63,7 +63,7 @@ class GatewayState(NamedTuple):
 
     @classmethod
     def of(cls, reply: Any) -> "GatewayState":
-        return cls(Revision.of(reply), age_of(reply))
+        return cls(Revision._of(reply), age_of(reply))
 
     @property
     def is_current(self) -> bool:

@@ -5,7 +5,8 @@ import logging
 import math
 import threading
 import time
-from typing import Callable, Iterator, Mapping, Optional, TypeVar
+import warnings
+from typing import Callable, ContextManager, Iterator, Mapping, Optional, TypeVar
 
 from . import _arguments
 from ._calls import Calls
@@ -26,6 +27,19 @@ _log = logging.getLogger("rollcall")
 _FIRST_LOG_DELAY = 10.0
 
 T = TypeVar("T")
+
+
+class UnusedStartCheck:
+    """Warns if the result of ``start`` is discarded, as Python does for a coroutine that is never awaited."""
+
+    def __init__(self, statement: str) -> None:
+        self._statement = statement
+        self.is_entered = False
+
+    def __del__(self) -> None:
+        if not self.is_entered:
+            message = f"member.start() has no effect by itself; write '{self._statement} member.start() as start:'"
+            warnings.warn(message, RuntimeWarning, stacklevel=2)
 
 
 class ClusterMember:
@@ -91,14 +105,20 @@ class ClusterMember:
         """The namespace's latest known state, which is kept during an outage, or None if none is known yet."""
         return self._watch.view
 
-    @contextlib.contextmanager
-    def start(self) -> Iterator[ClusterStart]:
+    def start(self) -> ContextManager[ClusterStart]:
         """Calls :meth:`wait_for_start` before a ``with`` block, and :meth:`report_ready` after it.
 
         The block must create or join the cluster, and the node may serve after the block. If a step raises, the member
         is closed, so that another node can take over the bootstrap immediately (B3). After an EpochEndedError, discard
         the cluster that the block has created or joined.
+
+        Without ``with``, this method has no effect, and discarding its result causes a RuntimeWarning.
         """
+        return self._start_block(UnusedStartCheck("with"))
+
+    @contextlib.contextmanager
+    def _start_block(self, check: UnusedStartCheck) -> Iterator[ClusterStart]:
+        check.is_entered = True
         try:
             start = self.wait_for_start()
             yield start

@@ -30,7 +30,7 @@ class Revision:
     branch: int
 
     @classmethod
-    def of(cls, reply: Any) -> "Revision":
+    def _of(cls, reply: Any) -> "Revision":
         return cls(reply.revision, reply.epoch, reply.registry_id, reply.branch)
 
 
@@ -59,7 +59,7 @@ class Node:
     unready: bool = False
 
     @classmethod
-    def of(cls, node: pb.NodeInfo) -> "Node":
+    def _of(cls, node: pb.NodeInfo) -> "Node":
         return cls(
             node.node_id,
             node.ip_address,
@@ -78,8 +78,8 @@ class Node:
         )
 
     @classmethod
-    def list_of(cls, nodes: Any) -> "List[Node]":
-        return [cls.of(node) for node in nodes]
+    def _list_of(cls, nodes: Any) -> "List[Node]":
+        return [cls._of(node) for node in nodes]
 
     @property
     def is_live(self) -> bool:
@@ -103,8 +103,8 @@ class NodeList(List[Node]):
         self.age = age
 
     @classmethod
-    def of(cls, reply: pb.GetNodesResponse) -> "NodeList":
-        return cls(Node.list_of(reply.nodes), Revision.of(reply), age_of(reply))
+    def _of(cls, reply: pb.GetNodesResponse) -> "NodeList":
+        return cls(Node._list_of(reply.nodes), Revision._of(reply), age_of(reply))
 
 
 @dataclass(frozen=True)
@@ -121,12 +121,12 @@ class Leadership:
     age: float
 
     @classmethod
-    def of(cls, reply: pb.GetLeaderResponse) -> "Leadership":
+    def _of(cls, reply: pb.GetLeaderResponse) -> "Leadership":
         return cls(
-            Node.of(reply.leader) if reply.HasField("leader") else None,
+            Node._of(reply.leader) if reply.HasField("leader") else None,
             reply.term,
             conflict_text(reply.conflict) if reply.HasField("conflict") else None,
-            Revision.of(reply),
+            Revision._of(reply),
             age_of(reply),
         )
 
@@ -177,7 +177,7 @@ class Stats:
     age: float
 
     @classmethod
-    def of(cls, reply: pb.GetStatsResponse) -> "Stats":
+    def _of(cls, reply: pb.GetStatsResponse) -> "Stats":
         return cls(
             reply.total_nodes,
             reply.active_nodes,
@@ -187,7 +187,7 @@ class Stats:
             reply.term,
             reply.bootstrap_initiated,
             reply.uptime,
-            Revision.of(reply),
+            Revision._of(reply),
             age_of(reply),
         )
 
@@ -203,12 +203,12 @@ class Health:
     age: float
 
     @classmethod
-    def of(cls, reply: pb.HealthCheckResponse) -> "Health":
+    def _of(cls, reply: pb.HealthCheckResponse) -> "Health":
         return cls(
             reply.status,
             datetime.fromtimestamp(reply.timestamp, timezone.utc),
             reply.version,
-            Revision.of(reply),
+            Revision._of(reply),
             age_of(reply),
         )
 
@@ -236,19 +236,19 @@ class Registration:
     revision: Revision
 
     @classmethod
-    def of(cls, incarnation: int, reply: pb.RegisterNodeResponse) -> "Registration":
+    def _of(cls, incarnation: int, reply: pb.RegisterNodeResponse) -> "Registration":
         return cls(
             reply.node_id,
             incarnation,
             reply.is_bootstrap,
             reply.status == "registered",
-            Node.of(reply.leader) if reply.HasField("leader") else None,
-            tuple(Node.list_of(reply.nodes)),
+            Node._of(reply.leader) if reply.HasField("leader") else None,
+            tuple(Node._list_of(reply.nodes)),
             reply.term,
             reply.heartbeat_interval_ms / 1000 or 30.0,
             reply.node_timeout_ms / 1000 or 300.0,
             reply.message,
-            Revision.of(reply),
+            Revision._of(reply),
         )
 
 

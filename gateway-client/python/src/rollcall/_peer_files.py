@@ -34,16 +34,16 @@ class PeerFiles:
                 f"{bundle} is missing; TLS between nodes needs the namespace's CA certificates there"
             )
         self._lock = threading.Lock()
-        self._stamp = self._reported_stamp = self._credentials.stamp()
+        self._stamp = self._reported_stamp = self._credentials._stamp()
         self._snapshot = self._read(may_be_expired=True)  # A renewal may be in progress.
 
     def current(self) -> Snapshot:
         with self._lock:
-            stamp = self._credentials.stamp()
+            stamp = self._credentials._stamp()
             if stamp != self._stamp:
                 try:
-                    snapshot = self._read(may_be_expired=self._credentials.enrolled_directory() is not None)
-                    if self._credentials.stamp() == stamp:  # Otherwise, the snapshot may mix two versions.
+                    snapshot = self._read(may_be_expired=self._credentials._enrolled_directory() is not None)
+                    if self._credentials._stamp() == stamp:  # Otherwise, the snapshot may mix two versions.
                         self._stamp, self._snapshot = stamp, snapshot
                 except CredentialsError as e:
                     if stamp != self._reported_stamp:
@@ -52,8 +52,8 @@ class PeerFiles:
             return self._snapshot
 
     def _read(self, may_be_expired: bool) -> Snapshot:
-        files = _with_bundle(self._credentials.resolved())
-        material = files.read(may_be_expired)
+        files = _with_bundle(self._credentials._resolved())
+        material = files._read(may_be_expired)
         if material.identity != self.identity:
             raise CredentialsError(
                 f"{files.certificate} now contains the identity {material.identity.uri},"

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Callable, Dict, List, Optional, Tuple, TypeVar, Union
 
 from ._calls import GET_LEADER
+from ._client import GatewayClient
 from ._errors import CredentialsError, GatewayError
 from ._presence import Peer, Prober, Responder, answer_of
 from ._rounds import (
@@ -29,7 +30,6 @@ from ._rounds import (
 )
 from ._session import EligibleSession
 from ._watch import ClusterView
-from .client import GatewayClient
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -207,7 +207,7 @@ class Rendezvous:
 
     def _reaches_gateway(self) -> bool:
         try:
-            return self._session.heartbeat()
+            return self._session._heartbeat()
         except (GatewayError, CredentialsError, ValueError) as e:  # ValueError means that the session has ended.
             _log.debug("Node %s ignores failed probes, because its heartbeat has failed too: %s", self.node_id, e)
             return False

@@ -5,7 +5,7 @@ from typing import Mapping, Optional, Sequence, Tuple
 
 from . import _arguments
 from ._calls import UPDATE_LEADER, Calls
-from ._model import LeaderReport, Node, Registration, Revision, leader_id_of
+from ._model import LeaderReport, Registration, Revision, leader_id_of
 from ._session_events import SessionState
 from ._session_loop import SessionLoop
 from .v1 import gateway_pb2 as pb
@@ -34,7 +34,7 @@ class NodeSession:
         return self._loop.notifier.disconnected_since
 
     @property
-    def last_response_at(self) -> float:
+    def _last_response_at(self) -> float:
         """The time of the gateway's last response to this session, in seconds since the Unix epoch."""
         return self._loop.notifier.last_response_at
 
@@ -44,35 +44,25 @@ class NodeSession:
         return self._loop.registration
 
     @property
-    def latest_revision(self) -> Revision:
+    def _latest_revision(self) -> Revision:
         """The namespace revision from the most recent reply that the client received from the gateway."""
         return self._loop.latest_revision or self.registration.revision
 
     @property
-    def heartbeat_interval(self) -> float:
+    def _heartbeat_interval(self) -> float:
         """The interval between heartbeats, in seconds.
 
         Defaults to the interval that the gateway specifies. A shorter value can be set; a longer value has no effect.
         """
         return self._loop.heartbeat_interval
 
-    @heartbeat_interval.setter
-    def heartbeat_interval(self, seconds: float) -> None:
+    @_heartbeat_interval.setter
+    def _heartbeat_interval(self, seconds: float) -> None:
         self._loop.heartbeat_interval = _arguments.seconds("heartbeat_interval", seconds)
 
     @property
     def node_id(self) -> int:
         return self._loop.node_id
-
-    @property
-    def members(self) -> Tuple[Node, ...]:
-        """The namespace's nodes as of the latest registration, excluding this node."""
-        return self.registration.members
-
-    @property
-    def leader(self) -> Optional[Node]:
-        """The leader as of the latest registration."""
-        return self.registration.leader
 
     def update(
         self,
@@ -88,7 +78,7 @@ class NodeSession:
         """
         return self._loop.update(address, capabilities, metadata)
 
-    def heartbeat(self) -> bool:
+    def _heartbeat(self) -> bool:
         """Sends a heartbeat immediately, and returns whether it was acknowledged. Raises GatewayError.
 
         After ``close(remove=False)``, this method still renews the lease, but never registers the node again.

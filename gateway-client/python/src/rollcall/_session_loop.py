@@ -202,7 +202,7 @@ class SessionLoop:
         with self._call_lock:
             if self._state is SessionState.CLOSED:
                 reply = self._calls.call(HEARTBEAT, self._heartbeat_request())
-                self.latest_revision = Revision.of(reply)
+                self.latest_revision = Revision._of(reply)
                 self.notifier.last_response_at = time.time()
                 return bool(reply.status == "acknowledged")
             self.require_open()
@@ -258,7 +258,7 @@ class SessionLoop:
                     return True
                 fault = self._stamp_at_fault
                 self._wake.wait(remaining if fault is None else min(remaining, _FILE_POLL_INTERVAL))
-                if fault is not None and self._calls.connections.credentials.stamp_with_token() != fault:
+                if fault is not None and self._calls.connections.credentials._stamp_with_token() != fault:
                     return True
         return False
 
@@ -267,7 +267,7 @@ class SessionLoop:
 
         Never raises, because an exception would terminate the session's thread and silently stop the heartbeats.
         """
-        stamp = self._calls.connections.credentials.stamp_with_token()
+        stamp = self._calls.connections.credentials._stamp_with_token()
         self._stamp_at_fault = None
         try:
             with self._call_lock:
@@ -297,7 +297,7 @@ class SessionLoop:
             isinstance(failure, GatewayError)
             and failure.reason in (REVOKED, "identity_revoked")
             and (self.latest is not None or self.member_of_epoch != 0)
-            and self._calls.connections.credentials.stamp_with_token() == stamp_before_call
+            and self._calls.connections.credentials._stamp_with_token() == stamp_before_call
         )
 
     def _send_heartbeat(self) -> bool:
@@ -397,7 +397,7 @@ class SessionLoop:
         )
         reply = self._calls.call(REGISTER_NODE, request, timeout)
         self._accepted_description = self._description
-        return Registration.of(request.incarnation, reply)
+        return Registration._of(request.incarnation, reply)
 
     def _resolve_in_doubt(self, refusal: GatewayError, timeout: float) -> Registration:
         """Handles the case in which a registration's reply was lost, and the gateway then refused the retry.

@@ -24,12 +24,12 @@ from torch.distributed.elastic.rendezvous import (
     RendezvousTimeoutError,
 )
 
+from ._client import GatewayClient
 from ._enrollment import enroll_with_any_id
 from ._errors import CredentialsError, GatewayError
 from ._join_token import JoinToken
 from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address
 from ._rounds import Round
-from .client import GatewayClient
 
 _log = logging.getLogger("rollcall")
 _SETTINGS = ("credentials", "server_name", "join_timeout", "last_call_timeout")

@@ -236,7 +236,7 @@ class ClusterWatch:
         can_resume = True
         while not self._closed.is_set():
             cause: Failure
-            stamp = self._calls.connections.credentials.stamp_with_token()
+            stamp = self._calls.connections.credentials._stamp_with_token()
             certificate = self._calls.connections.certificate_validity
             try:
                 for view, changes in self._read_stream(can_resume, is_retry=failures > 0):
@@ -267,7 +267,7 @@ class ClusterWatch:
         """Sleeps until the time elapses, the watch is closed, or the credential files stop matching a given stamp."""
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline and not self._closed.wait(min(1.0, max(0.0, deadline - time.monotonic()))):
-            if stamp is not None and self._calls.connections.credentials.stamp_with_token() != stamp:
+            if stamp is not None and self._calls.connections.credentials._stamp_with_token() != stamp:
                 return
 
     def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[tuple[Optional[ClusterView], list[Change]]]:
@@ -348,7 +348,7 @@ class _ViewBuilder:
         self._parts_revision: Optional[Revision] = None
 
     def apply(self, message: pb.WatchNodesResponse) -> List[Change]:
-        revision = Revision.of(message)
+        revision = Revision._of(message)
         confirmed_at = datetime.now(timezone.utc) - timedelta(seconds=age_of(message))
         event = message.WhichOneof("event")
         if event == "resync":
@@ -371,7 +371,7 @@ class _ViewBuilder:
         if self._parts_revision not in (None, revision):
             raise _GapError(f"the snapshot parts have different revisions: {self._parts_revision} and {revision}")
         self._parts_revision = revision
-        self._parts.update((node.node_id, Node.of(node)) for node in part.nodes)
+        self._parts.update((node.node_id, Node._of(node)) for node in part.nodes)
         if not part.complete:
             return []
         self._awaits_snapshot = False
@@ -435,7 +435,7 @@ def _apply_change(
     kind = message.WhichOneof("change")
     view = replace(view, revision=revision, confirmed_at=confirmed_at)
     if kind == "node":
-        node = Node.of(message.node)
+        node = Node._of(message.node)
         view = replace(view, all_nodes={**view.all_nodes, node.id: node})
         return view, Change("node", view, node=node)
     if kind == "removed_node_id":

@@ -32,12 +32,11 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar, Union, cast
 
-from . import _member, _session, _watch
-from . import client as _client
+from . import _client, _member, _session, _watch
 from ._credentials import Credentials
 from ._description import NodeDescription
 from ._epoch_file import EpochFile
-from ._model import ClusterStart, Health, Leadership, Node, NodeList, Registration, Revision, Stats
+from ._model import ClusterStart, Health, Leadership, NodeList, Registration, Revision, Stats
 from ._peer_tls import PeerTls
 from ._session_events import SessionListener, SessionState
 from ._waiting import Wait, Wakeups
@@ -114,8 +113,12 @@ class ClusterMember(_Closing):
     def view(self) -> Optional[ClusterView]:
         return self._member.view
 
+    def start(self) -> contextlib.AbstractAsyncContextManager[ClusterStart]:
+        return self._start_block(_member.UnusedStartCheck("async with"))
+
     @contextlib.asynccontextmanager
-    async def start(self) -> AsyncIterator[ClusterStart]:
+    async def _start_block(self, check: _member.UnusedStartCheck) -> AsyncIterator[ClusterStart]:
+        check.is_entered = True
         try:
             start = await self.wait_for_start()
             yield start
@@ -173,14 +176,6 @@ class NodeSession(_Closing):
     @property
     def registration(self) -> Registration:
         return self._session.registration
-
-    @property
-    def members(self) -> tuple[Node, ...]:
-        return self._session.members
-
-    @property
-    def leader(self) -> Optional[Node]:
-        return self._session.leader
 
     async def update(
         self,

@@ -1,6 +1,7 @@
 """The rendezvous backend of ``torchrun --rdzv-backend rollcall``.
 
 torchrun imports every installed backend on every run, so this module must not import grpc until the backend is used.
+This module is not API. Only torchrun calls its functions.
 """
 
 from typing import TYPE_CHECKING, Callable

@@ -8,13 +8,13 @@ import time
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
 from .. import _arguments
+from .._client import GatewayClient
 from .._errors import CredentialsError, GatewayError
 from .._hosts import join_address
 from .._model import Node, Registration
 from .._peer_tls import PeerTls
 from .._session import EligibleSession
 from .._session_events import SessionListener
-from ..client import GatewayClient
 from ..testing import _credentials_at
 from ..v1 import gateway_pb2 as pb
 
@@ -64,7 +64,7 @@ class GRPCGatewayClient:
     @property
     def last_heartbeat(self) -> float:
         """The Unix time of the gateway's last response to this node's session, or 0 before the first response."""
-        return 0.0 if self._session is None else self._session.last_response_at
+        return 0.0 if self._session is None else self._session._last_response_at
 
     @property
     def heartbeat_interval(self) -> float:
@@ -74,13 +74,13 @@ class GRPCGatewayClient:
         """
         if self._interval is not None:
             return self._interval
-        return _INTERVAL_BEFORE_REGISTRATION if self._session is None else self._session.heartbeat_interval
+        return _INTERVAL_BEFORE_REGISTRATION if self._session is None else self._session._heartbeat_interval
 
     @heartbeat_interval.setter
     def heartbeat_interval(self, seconds: float) -> None:
         self._interval = _arguments.seconds("heartbeat_interval", seconds)
         if self._session is not None:
-            self._session.heartbeat_interval = seconds
+            self._session._heartbeat_interval = seconds
 
     @property
     def _target(self) -> str:
@@ -209,7 +209,7 @@ class GRPCGatewayClient:
             return self._session.update(address, capabilities, metadata)
         session = client._register_eligible(*address, capabilities, metadata, listener=_LegacyListener(self), timeout=0)
         if self._interval is not None:
-            session.heartbeat_interval = self._interval
+            session._heartbeat_interval = self._interval
         self._session = session
         return session.registration
 
@@ -236,14 +236,14 @@ class GRPCGatewayClient:
         if session is None or not self.is_registered:
             return None
         try:
-            acknowledged = session.heartbeat()
+            acknowledged = session._heartbeat()
         except FAILURES as e:
             _log.warning("The heartbeat failed: %s", e)
             _notify(self.on_heartbeat_failure, str(e))
             return None
         return {
             "status": "acknowledged" if acknowledged else "not_found",
-            "registry_version": _version(session.latest_revision.number),
+            "registry_version": _version(session._latest_revision.number),
         }
 
     def remove_node(self, node_id: int) -> bool:

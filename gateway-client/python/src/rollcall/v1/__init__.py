@@ -1,1 +1,1 @@
-"""The message classes of gateway.proto, which tools/generate.py generates."""
+"""The message classes of gateway.proto, which tools/generate.py generates. This package is not API."""

@@ -86,7 +86,7 @@ class GatewayClient:
             raise _arguments.wrong_type("targets", targets, "host:port, or a list of such addresses")
         if not isinstance(credentials, Credentials):
             credentials = Credentials.from_directory(_arguments.path("credentials", credentials))
-        path = credentials.enrolled_directory()
+        path = credentials._enrolled_directory()
         enrolled = None if path is None else EnrolledDirectory(path)
         has_explicit_targets = targets is not None
         if targets is None:
@@ -254,19 +254,19 @@ class GatewayClient:
 
     def nodes(self) -> NodeList:
         """Returns the namespace's nodes, including the caller, ordered by id. Omits nodes whose lease has expired."""
-        return NodeList.of(self._reads.read(GET_NODES, pb.GetNodesRequest()))
+        return NodeList._of(self._reads.read(GET_NODES, pb.GetNodesRequest()))
 
     def leader(self) -> Leadership:
         """Returns the leader that the namespace's nodes have reported to the gateway."""
-        return Leadership.of(self._reads.read(GET_LEADER, pb.GetLeaderRequest()))
+        return Leadership._of(self._reads.read(GET_LEADER, pb.GetLeaderRequest()))
 
     def stats(self) -> Stats:
         """Returns the statistics of the namespace."""
-        return Stats.of(self._reads.read(GET_STATS, pb.GetStatsRequest()))
+        return Stats._of(self._reads.read(GET_STATS, pb.GetStatsRequest()))
 
     def health(self) -> Health:
         """Returns the gateway's health. This call needs only the client certificate, so the token is not sent."""
-        return Health.of(self._reads.read(HEALTH_CHECK, pb.HealthCheckRequest()))
+        return Health._of(self._reads.read(HEALTH_CHECK, pb.HealthCheckRequest()))
 
     def remove(self, node_id: int) -> bool:
         """Removes a node, regardless of which process registered it, and returns whether the node was registered.
@@ -290,7 +290,7 @@ class GatewayClient:
         reason, force = _arguments.text("reason", reason), _arguments.instance("force", force, bool)
         epoch = _arguments.integer("epoch", epoch, 0)
         request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch or self.stats().revision.epoch)
-        return Revision.of(self._calls.call(RESET_BOOTSTRAP, request))
+        return Revision._of(self._calls.call(RESET_BOOTSTRAP, request))
 
     def _forget(self, resource: Any) -> None:
         with self._lock:
