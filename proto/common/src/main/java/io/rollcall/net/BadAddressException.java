@@ -1,5 +1,7 @@
 package io.rollcall.net;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown when a string cannot be parsed as a {@link Host}, a {@link HostPort} or a {@link Network}. */
 public final class BadAddressException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
@@ -7,11 +9,10 @@ public final class BadAddressException extends IllegalArgumentException {
     private final String expected;
 
     BadAddressException(String text, String expected) {
-        super("'" + text + "' (expected: " + expected + ")");
-        this.expected = expected;
+        this(text, expected, null);
     }
 
-    BadAddressException(String text, String expected, Exception cause) {
+    BadAddressException(String text, String expected, @Nullable Exception cause) {
         super("'" + text + "' (expected: " + expected + ")", cause);
         this.expected = expected;
     }

@@ -4,6 +4,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -167,40 +169,22 @@ public final class Host {
             return text;
         }
         int zone = text.indexOf('%');
-        return formatIpv6(address.getAddress()) + (zone < 0 ? "" : text.substring(zone));
+        return zone < 0 ? shorten(text) : shorten(text.substring(0, zone)) + text.substring(zone);
     }
 
     /**
-     * Formats an IPv6 address according to RFC 5952 §4, in lowercase and without leading zeros. The longest run of two
-     * or more zero groups is shortened to "::". If several runs are equally long, the first run is shortened.
+     * Replaces the longest run of two or more zero groups with "::", or the first of several such runs (RFC 5952 §4.2).
+     * The JDK has already formatted the groups in lowercase and without leading zeros.
      */
-    private static String formatIpv6(byte[] address) {
-        int[] groups = new int[GROUPS];
-        for (int i = 0; i < GROUPS; i++) {
-            groups[i] = ((address[2 * i] & 0xFF) << 8) | (address[2 * i + 1] & 0xFF);
-        }
-        int begin = 0;
-        int length = 0;
-        for (int i = 0; i < GROUPS; i++) {
-            int end = i;
-            while (end < GROUPS && groups[end] == 0) {
-                end++;
-            }
-            if (end - i > length) {
-                begin = i;
-                length = end - i;
+    private static String shorten(String ipv6) {
+        List<String> groups = List.of(ipv6.split(":"));
+        for (int length = GROUPS; length >= 2; length--) {
+            int begin = Collections.indexOfSubList(groups, Collections.nCopies(length, "0"));
+            if (begin >= 0) {
+                return String.join(":", groups.subList(0, begin)) + "::"
+                        + String.join(":", groups.subList(begin + length, GROUPS));
             }
         }
-        return length < 2
-                ? joinGroups(groups, 0, GROUPS)
-                : joinGroups(groups, 0, begin) + "::" + joinGroups(groups, begin + length, GROUPS);
-    }
-
-    private static String joinGroups(int[] groups, int from, int to) {
-        StringBuilder text = new StringBuilder();
-        for (int i = from; i < to; i++) {
-            text.append(i == from ? "" : ":").append(Integer.toHexString(groups[i]));
-        }
-        return text.toString();
+        return ipv6;
     }
 }

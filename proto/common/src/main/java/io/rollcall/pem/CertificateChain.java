@@ -37,12 +37,10 @@ public record CertificateChain(List<X509Certificate> path, List<X509Certificate>
      * Returns empty if no certificate matches.
      */
     public static Optional<CertificateChain> of(List<X509Certificate> certificates, PrivateKey key) {
-        for (X509Certificate candidate : certificates) {
-            if (isKeyPair(key, candidate.getPublicKey())) {
-                return Optional.of(from(candidate, certificates));
-            }
-        }
-        return Optional.empty();
+        return certificates.stream()
+                .filter(candidate -> isKeyPair(key, candidate.getPublicKey()))
+                .findFirst()
+                .map(leaf -> from(leaf, certificates));
     }
 
     private static CertificateChain from(X509Certificate leaf, List<X509Certificate> certificates) {

@@ -7,7 +7,6 @@ import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +15,6 @@ import java.util.Optional;
  * The JDK omits the public key, and cannot derive it from the private key.
  */
 public final class KeyPairPem {
-    private static final String LABEL = "PRIVATE KEY";
     private static final int SCALAR_BYTES = 32;
     private static final byte[] P256 = {0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 3, 1, 7}; // RFC 5480 §2.1.1.1
     private static final byte[] ALGORITHM = Der.of(
@@ -42,9 +40,7 @@ public final class KeyPairPem {
                 Der.of(Der.CONTEXT_1, Der.of(Der.BIT_STRING, point)));
         byte[] pkcs8 =
                 Der.of(Der.SEQUENCE, Der.of(Der.INTEGER, new byte[] {0}), ALGORITHM, Der.of(Der.OCTET_STRING, sec1));
-        return "-----BEGIN " + LABEL + "-----\n"
-                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(pkcs8)
-                + "\n-----END " + LABEL + "-----\n";
+        return Pem.format("PRIVATE KEY", pkcs8);
     }
 
     /** @throws PemException if the content is not a P-256 key in PKCS#8 format with its public key */

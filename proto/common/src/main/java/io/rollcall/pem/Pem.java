@@ -7,6 +7,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +20,6 @@ public final class Pem {
     // "X509 CERTIFICATE" is a legacy label (RFC 7468 §5.1). A "PKCS7" block can contain several certificates.
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
     private static final Set<String> REVOCATION_LISTS = Set.of("X509 CRL", "CRL");
-    private static final int DER_SEQUENCE = 0x30;
 
     private Pem() {}
 
@@ -35,15 +35,13 @@ public final class Pem {
      * @throws PemException if there is no certificate, or if a certificate cannot be parsed
      */
     public static List<X509Certificate> certificates(byte[] content) throws PemException {
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Object found : decodeAll(content, CERTIFICATES, "certificate", CertificateFactory::generateCertificates)) {
-            certificates.add((X509Certificate) found);
-        }
+        List<?> certificates =
+                decodeAll(content, CERTIFICATES, "certificate", CertificateFactory::generateCertificates);
         if (certificates.isEmpty()) {
             throw new PemException("contains no certificate (expected a 'BEGIN CERTIFICATE' PEM block"
                     + PemBlock.describeLabels(PemBlock.all(content)) + ")");
         }
-        return List.copyOf(certificates);
+        return certificates.stream().map(X509Certificate.class::cast).toList();
     }
 
     /**
@@ -52,15 +50,12 @@ public final class Pem {
      * @throws PemException if there is no CRL, or if a CRL cannot be parsed
      */
     public static List<X509CRL> revocationLists(byte[] content) throws PemException {
-        List<X509CRL> lists = new ArrayList<>();
-        for (Object found : decodeAll(content, REVOCATION_LISTS, "revocation list", CertificateFactory::generateCRLs)) {
-            lists.add((X509CRL) found);
-        }
+        List<?> lists = decodeAll(content, REVOCATION_LISTS, "revocation list", CertificateFactory::generateCRLs);
         if (lists.isEmpty()) {
             throw new PemException("contains no revocation list (expected DER or a 'BEGIN X509 CRL' PEM block"
                     + PemBlock.describeLabels(PemBlock.all(content)) + ")");
         }
-        return List.copyOf(lists);
+        return lists.stream().map(X509CRL.class::cast).toList();
     }
 
     /**
@@ -72,11 +67,17 @@ public final class Pem {
         return PrivateKeyBlock.read(PemBlock.all(content));
     }
 
+    /** Formats DER content as one PEM block. */
+    public static String format(String label, byte[] der) {
+        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+    }
+
     private static List<Object> decodeAll(byte[] content, Set<String> labels, String typeName, Decoder decoder)
             throws PemException {
         List<PemBlock> blocks = PemBlock.all(content);
         List<Object> found = new ArrayList<>();
-        if (blocks.isEmpty() && content.length > 0 && content[0] == DER_SEQUENCE) {
+        if (blocks.isEmpty() && content.length > 0 && content[0] == Der.SEQUENCE) {
             found.addAll(decode(content, "is damaged", decoder));
         }
         int number = 0;

@@ -84,15 +84,8 @@ record PemBlock(String label, int line, String body, boolean isClosed) {
      * Returns an empty string if there are no blocks.
      */
     static String describeLabels(List<PemBlock> blocks) {
-        return blocks.isEmpty()
-                ? ""
-                : "; found "
-                        + String.join(
-                                ", ",
-                                blocks.stream()
-                                        .map(PemBlock::label)
-                                        .distinct()
-                                        .limit(5)
-                                        .toList());
+        List<String> labels =
+                blocks.stream().map(PemBlock::label).distinct().limit(5).toList();
+        return labels.isEmpty() ? "" : "; found " + String.join(", ", labels);
     }
 }

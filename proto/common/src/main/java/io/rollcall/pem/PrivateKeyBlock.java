@@ -61,9 +61,10 @@ final class PrivateKeyBlock {
             };
             PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(pkcs8);
             for (String algorithm : ALGORITHMS) {
-                Optional<PrivateKey> key = keyOf(algorithm, spec);
-                if (key.isPresent()) {
-                    return key.get();
+                try {
+                    return KeyFactory.getInstance(algorithm).generatePrivate(spec);
+                } catch (GeneralSecurityException e) {
+                    // The key is malformed or belongs to another algorithm, so try the next one.
                 }
             }
         } finally {
@@ -100,17 +101,5 @@ final class PrivateKeyBlock {
         }
         throw new PemException("contains an EC private key without its curve (expected an '" + CURVE
                 + "' block in the same file); convert it with 'openssl pkcs8 -topk8 -nocrypt'");
-    }
-
-    /**
-     * Tries to decode the key as a key of the given algorithm. Returns empty if the key is malformed or belongs to a
-     * different algorithm.
-     */
-    private static Optional<PrivateKey> keyOf(String algorithm, PKCS8EncodedKeySpec spec) {
-        try {
-            return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(spec));
-        } catch (GeneralSecurityException e) {
-            return Optional.empty();
-        }
     }
 }

@@ -16,21 +16,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * The CAs to trust when verifying the certificate of an HTTPS server. These are either the CAs loaded from a file or
  * the JVM's default CAs, never both. Immutable and thread-safe.
+ *
+ * @param authorities the trusted CAs, or an empty list if the JVM's default trust store is used
+ * @param context the context that trusts these CAs, or empty for the JVM's default context
  */
-public final class ServerTrust {
+public record ServerTrust(String source, List<X509Certificate> authorities, Optional<SSLContext> context) {
     /** Trusts the CAs in the JVM's default trust store. */
     public static final ServerTrust JVM_DEFAULT =
             new ServerTrust("the trust store of the gateway's JVM", List.of(), Optional.empty());
-
-    private final String source;
-    private final List<X509Certificate> authorities;
-    private final Optional<SSLContext> sslContext;
-
-    private ServerTrust(String source, List<X509Certificate> authorities, Optional<SSLContext> sslContext) {
-        this.source = source;
-        this.authorities = authorities;
-        this.sslContext = sslContext;
-    }
 
     /**
      * Returns an instance that trusts only the given CAs.
@@ -65,18 +58,13 @@ public final class ServerTrust {
         return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
     }
 
-    /** Returns the trusted CAs, or an empty list if the JVM's default trust store is used. */
-    public List<X509Certificate> authorities() {
-        return authorities;
-    }
-
     /**
      * Returns the context for connecting to the server.
      *
      * @throws GeneralSecurityException if the JVM's default trust store is used and cannot be loaded
      */
     public SSLContext sslContext() throws GeneralSecurityException {
-        return sslContext.isPresent() ? sslContext.get() : SSLContext.getDefault();
+        return context.isPresent() ? context.get() : SSLContext.getDefault();
     }
 
     /**
