@@ -1,17 +1,13 @@
 package io.rollcall.client;
 
+import com.nimbusds.jose.util.X509CertUtils;
 import io.grpc.CallCredentials;
 import io.grpc.Metadata;
 import io.grpc.SecurityLevel;
 import io.grpc.Status;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -41,23 +37,20 @@ final class BearerToken extends CallCredentials {
      * @throws CredentialsException if the file contains no token, or a token that is bound to a different certificate
      */
     BearerToken(Path file, X509Certificate certificate) {
-        String thumbprint = thumbprint(certificate);
-        this.header = new ReloadingSupplier<>(List.of(file), () -> read(file, thumbprint));
+        this.header =
+                new ReloadingSupplier<>(List.of(file), () -> parse(CredentialFile.token(file), file, certificate));
     }
 
     /** @throws CredentialsException if the text is no token, or a token that is bound to a different certificate */
     static void validate(String token, X509Certificate certificate, Path source) {
-        parse(token, source, thumbprint(certificate));
+        parse(token, source, certificate);
     }
 
-    private static Header read(Path file, String thumbprint) {
-        return parse(new String(CredentialFile.read(file), StandardCharsets.US_ASCII).strip(), file, thumbprint);
-    }
-
-    private static Header parse(String token, Path file, String thumbprint) {
+    private static Header parse(String token, Path file, X509Certificate certificate) {
         if (!TOKEN_PATTERN.matcher(token).matches()) {
             throw new CredentialsException(file + " does not contain a token (expected: one line, a signed JWT)");
         }
+        String thumbprint = X509CertUtils.computeSHA256Thumbprint(certificate).toString();
         JwtClaims claims = JwtClaims.of(token);
         if (!claims.boundTo().orElse(thumbprint).equals(thumbprint)) {
             throw new CredentialsException(
@@ -67,18 +60,9 @@ final class BearerToken extends CallCredentials {
         return new Header("Bearer " + token, claims.validity(file, Instant.now()));
     }
 
-    private static String thumbprint(X509Certificate certificate) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-        } catch (NoSuchAlgorithmException | CertificateEncodingException e) {
-            throw new IllegalStateException("cannot compute the certificate's SHA-256 thumbprint", e);
-        }
-    }
-
     /** Returns the token's validity period, or empty if the token has no readable expiry. */
     Optional<Validity> validity() {
-        return header.get().validity;
+        return header.get().validity();
     }
 
     @Override
@@ -89,21 +73,15 @@ final class BearerToken extends CallCredentials {
             return;
         }
         Metadata headers = new Metadata();
-        headers.put(AUTHORIZATION, header.get().value);
+        headers.put(AUTHORIZATION, header.get().value());
         applier.apply(headers);
     }
 
-    /**
-     * Holds the value of the authorization header. This class is not a record, because a record's generated
-     * {@code toString} would reveal the token.
-     */
-    private static final class Header {
-        private final String value;
-        private final Optional<Validity> validity;
-
-        private Header(String value, Optional<Validity> validity) {
-            this.value = value;
-            this.validity = validity;
+    /** The value of the authorization header, which {@code toString} omits. */
+    private record Header(String value, Optional<Validity> validity) {
+        @Override
+        public String toString() {
+            return "Header";
         }
     }
 }

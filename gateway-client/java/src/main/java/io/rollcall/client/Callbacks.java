@@ -9,6 +9,11 @@ final class Callbacks {
 
     private Callbacks() {}
 
+    /** Calls a {@link WatchListener}, whose exceptions must not be mistaken for failures of the stream. */
+    static void notifyWatch(Runnable callback) {
+        run("A watch listener", callback);
+    }
+
     /**
      * Runs the callback and logs anything that it throws. This includes errors, such as a failed assertion, and checked
      * exceptions, which code in other JVM languages can throw without declaring them.

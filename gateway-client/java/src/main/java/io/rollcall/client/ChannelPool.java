@@ -42,7 +42,7 @@ final class ChannelPool implements AutoCloseable {
     private static final Duration FAILBACK_DELAY = Duration.ofMinutes(5);
     private static final long HEALTH_CHECK_TIMEOUT_MILLIS = 2_000;
 
-    private final Supplier<? extends Dialer> dialers;
+    private final Supplier<Dialer> dialers;
     private final Supplier<List<String>> stamps;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
@@ -71,17 +71,13 @@ final class ChannelPool implements AutoCloseable {
      * @param targets the addresses, in order of preference
      * @param stamps supplies a value that changes whenever a credential file changes
      */
-    ChannelPool(
-            List<Target> targets,
-            Supplier<? extends Dialer> dialers,
-            Supplier<List<String>> stamps,
-            RandomGenerator random) {
+    ChannelPool(List<Target> targets, Supplier<Dialer> dialers, Supplier<List<String>> stamps, RandomGenerator random) {
         this(targets, dialers, stamps, random, System::nanoTime, Target::resolve, SharedThreads.INSTANCE);
     }
 
     ChannelPool(
             List<Target> targets,
-            Supplier<? extends Dialer> dialers,
+            Supplier<Dialer> dialers,
             Supplier<List<String>> stamps,
             RandomGenerator random,
             LongSupplier nanoClock,
@@ -305,12 +301,9 @@ final class ChannelPool implements AutoCloseable {
             isProbing = true;
             primary = channelTo(targets.get(0));
         }
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(HEALTH_CHECK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(
-                primary.channel()
-                        .newCall(
-                                GatewayServiceGrpc.getHealthCheckMethod(),
-                                CallOptions.DEFAULT.withDeadlineAfter(
-                                        HEALTH_CHECK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)),
+                primary.channel().newCall(GatewayServiceGrpc.getHealthCheckMethod(), options),
                 HealthCheckRequest.getDefaultInstance(),
                 new StreamObserver<HealthCheckResponse>() {
                     @Override

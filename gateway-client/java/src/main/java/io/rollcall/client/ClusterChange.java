@@ -42,7 +42,7 @@ public sealed interface ClusterChange {
 
         static Leader of(LeaderState state) {
             return new Leader(
-                    WireIds.of(state.hasLeaderId(), state.getLeaderId()),
+                    state.hasLeaderId() ? OptionalInt.of(state.getLeaderId()) : OptionalInt.empty(),
                     state.getTerm(),
                     state.hasConflict() ? Optional.of(Leadership.conflict(state.getConflict())) : Optional.empty());
         }
@@ -61,7 +61,7 @@ public sealed interface ClusterChange {
         static BootstrapState of(io.rollcall.v1.BootstrapState state) {
             return new BootstrapState(
                     state.getEpoch(),
-                    WireIds.of(state.hasBootstrapNodeId(), state.getBootstrapNodeId()),
+                    state.hasBootstrapNodeId() ? OptionalInt.of(state.getBootstrapNodeId()) : OptionalInt.empty(),
                     state.getConfirmed());
         }
     }

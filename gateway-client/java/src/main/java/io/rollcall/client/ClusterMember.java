@@ -186,7 +186,11 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Like {@link #awaitStart(Duration)}, but without a timeout. */
     public ClusterStart awaitStart() throws InterruptedException {
-        return withoutTimeout(() -> awaitStart(FOREVER));
+        try {
+            return awaitStart(FOREVER);
+        } catch (TimeoutException e) {
+            throw new AssertionError("a wait without a timeout has timed out", e);
+        }
     }
 
     /**
@@ -265,10 +269,11 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Like {@link #reportReady(ClusterStart, Duration)}, but without a timeout. */
     public void reportReady(ClusterStart start) throws InterruptedException {
-        withoutTimeout(() -> {
+        try {
             reportReady(start, FOREVER);
-            return start;
-        });
+        } catch (TimeoutException e) {
+            throw new AssertionError("a wait without a timeout has timed out", e);
+        }
     }
 
     /**
@@ -391,18 +396,6 @@ public final class ClusterMember implements AutoCloseable {
     private EpochEndedException epochEnded() {
         ClusterStart start = stored != null ? stored : latest;
         return new EpochEndedException(nodeId, start == null ? 0 : start.epoch(), hasBeenReady);
-    }
-
-    private interface Wait<T> {
-        T run() throws InterruptedException, TimeoutException;
-    }
-
-    private static <T> T withoutTimeout(Wait<T> wait) throws InterruptedException {
-        try {
-            return wait.run();
-        } catch (TimeoutException e) {
-            throw new AssertionError("a wait without a timeout has timed out", e);
-        }
     }
 
     /**

@@ -1,9 +1,6 @@
 package io.rollcall.client;
 
 import java.security.SecureRandom;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,42 +21,32 @@ public final class ClusterMembership {
     }
 
     synchronized DiscoverySession join(NodeDescription description, SessionListener listener) {
-        DiscoverySession current = session;
-        if (current != null && !current.state().isTerminal()) {
-            throw new IllegalStateException("node " + current.nodeId() + " has already joined the cluster");
+        if (session != null && !session.state().isTerminal()) {
+            throw new IllegalStateException("node " + session.nodeId() + " has already joined the cluster");
         }
-        DiscoverySession joined = client.register(
+        session = client.register(
                 description,
                 listener,
                 GatewayClient.DEFAULT_REGISTRATION_TIMEOUT,
                 new SystemScheduler(),
                 new SecureRandom(),
                 DiscoverySession::new);
-        session = joined;
-        return joined;
+        return session;
     }
 
-    List<Node> nodes() {
-        return client.nodes().nodes();
-    }
-
-    Optional<Node> leader() {
-        return client.leader().leader();
+    GatewayClient client() {
+        return client;
     }
 
     synchronized boolean isBootstrap() {
         return session != null && session.isBootstrap();
     }
 
-    LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        DiscoverySession current;
-        synchronized (this) {
-            current = session;
-        }
-        if (current == null) {
+    synchronized DiscoverySession session() {
+        if (session == null) {
             throw new IllegalStateException("this node has not joined the cluster; call joinCluster() first");
         }
-        return current.reportLeader(leaderId, term);
+        return session;
     }
 
     void leave() {

@@ -60,7 +60,7 @@ public final class ClusterWatch implements AutoCloseable {
             RandomGenerator random,
             Consumer<ClusterWatch> onClose) {
         this.calls = calls;
-        this.listener = catchingExceptions(listener);
+        this.listener = listener;
         this.scheduler = scheduler;
         this.backoff = new Backoff(random);
         this.longBackoff = new LongBackoff(scheduler, random, calls::credentialStamps);
@@ -98,21 +98,18 @@ public final class ClusterWatch implements AutoCloseable {
             Duration timeout = inOutage ? calls.deadline() : calls.firstAttemptTimeout();
             calls.stream(
                     GatewayServiceGrpc.getWatchNodesMethod(), assembler.begin(canResume), timeout, this::onMessage);
-            cause = GatewayException.from(Status.UNAVAILABLE
-                    .withDescription("the gateway closed the stream")
-                    .asRuntimeException());
+            cause = GatewayException.from(Status.UNAVAILABLE.withDescription("the gateway closed the stream"));
         } catch (ViewAssembler.GapException e) {
             log.warn("The watch stream is inconsistent ({}); requesting a new snapshot", e.getMessage());
             canResume = false;
-            cause = GatewayException.from(
-                    Status.DATA_LOSS.withDescription(e.getMessage()).asRuntimeException());
+            cause = GatewayException.from(Status.DATA_LOSS.withDescription(e.getMessage()));
         } catch (GatewayException e) {
             cause = e;
         } catch (Throwable e) { // The application's interceptors can throw anything.
             if (!isClosed) {
                 log.error("Unexpected error in the watch stream; retrying", e);
             }
-            cause = GatewayException.from(Status.INTERNAL.withCause(e).asRuntimeException());
+            cause = GatewayException.from(Status.INTERNAL.withCause(e));
         }
         if (cause.hasCode(Status.Code.CANCELLED) && !stamps.equals(calls.credentialStamps())) {
             // The client has moved to a connection with renewed credentials. That is not an outage.
@@ -141,7 +138,7 @@ public final class ClusterWatch implements AutoCloseable {
         backoff.reset();
         if (inOutage) {
             inOutage = false;
-            listener.recovered();
+            Callbacks.notifyWatch(listener::recovered);
         }
     }
 
@@ -149,7 +146,7 @@ public final class ClusterWatch implements AutoCloseable {
         confirmedAt = scheduler.nanoTime() - age.toNanos();
         if (isStale == age.isZero()) {
             isStale = !isStale;
-            listener.stalenessChanged(age);
+            Callbacks.notifyWatch(() -> listener.stalenessChanged(age));
         }
     }
 
@@ -158,7 +155,7 @@ public final class ClusterWatch implements AutoCloseable {
             inOutage = true;
             wasTransient = cause.isTransient();
             log.info("The watch is disconnected from the gateway; retrying: {}", cause.getMessage());
-            listener.outage(cause);
+            Callbacks.notifyWatch(() -> listener.outage(cause));
         }
     }
 
@@ -170,59 +167,5 @@ public final class ClusterWatch implements AutoCloseable {
         isClosed = true;
         scheduler.close();
         onClose.accept(this);
-    }
-
-    /** Wraps the listener so that its exceptions are logged instead of being mistaken for stream failures. */
-    private static WatchListener catchingExceptions(WatchListener listener) {
-        return new WatchListener() {
-            @Override
-            public void snapshot(ClusterView view) {
-                invokeListener(() -> listener.snapshot(view));
-            }
-
-            @Override
-            public void changed(List<ClusterChange> changes, ClusterView view) {
-                invokeListener(() -> listener.changed(changes, view));
-            }
-
-            @Override
-            public void nodeJoined(Node node) {
-                invokeListener(() -> listener.nodeJoined(node));
-            }
-
-            @Override
-            public void nodeLeft(Node node) {
-                invokeListener(() -> listener.nodeLeft(node));
-            }
-
-            @Override
-            public void nodeSuspected(Node node) {
-                invokeListener(() -> listener.nodeSuspected(node));
-            }
-
-            @Override
-            public void leaderChanged(ClusterView view) {
-                invokeListener(() -> listener.leaderChanged(view));
-            }
-
-            @Override
-            public void stalenessChanged(Duration age) {
-                invokeListener(() -> listener.stalenessChanged(age));
-            }
-
-            @Override
-            public void outage(GatewayException cause) {
-                invokeListener(() -> listener.outage(cause));
-            }
-
-            @Override
-            public void recovered() {
-                invokeListener(listener::recovered);
-            }
-        };
-    }
-
-    private static void invokeListener(Runnable callback) {
-        Callbacks.run("A watch listener", callback);
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.client;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -33,6 +34,10 @@ final class CredentialFile {
         } catch (PemException e) {
             throw new CredentialsException(file + " " + e.getMessage(), e);
         }
+    }
+
+    static String token(Path file) {
+        return new String(read(file), StandardCharsets.US_ASCII).strip();
     }
 
     static byte[] read(Path file) {

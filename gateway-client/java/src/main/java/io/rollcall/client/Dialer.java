@@ -21,7 +21,9 @@ interface Dialer {
      * Diagnoses why a call to {@code target} failed. Returns empty unless the failure was caused by a problem with that
      * address or with the credential files.
      */
-    Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure);
+    default Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
+        return Optional.empty();
+    }
 
     /**
      * Waits for the renewal that {@link #fault} has requested after a refusal of the credentials.
@@ -38,11 +40,14 @@ interface Dialer {
     }
 
     /** Returns the call credentials for methods that need a token, or null if no token is used. */
-    @Nullable
-    CallCredentials token();
+    default @Nullable CallCredentials token() {
+        return null;
+    }
 
     /**
      * Returns the validity periods of the client certificate and the token. A token without an expiry time is omitted.
      */
-    List<Validity> credentials();
+    default List<Validity> credentials() {
+        return List.of();
+    }
 }

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** The enrollment port of one gateway. Each method throws an {@link EnrollmentException} with a remedy. */
-final class EnrollmentPort {
+record EnrollmentPort(HostPort address, Clock clock) {
     /** The maximum length of a server's text in a message. */
     static final int MAX_QUOTED_LENGTH = 400;
 
@@ -34,14 +34,6 @@ final class EnrollmentPort {
     /** Matches the JDK's messages for a port that uses no TLS, requires a client certificate or requires HTTP/2. */
     private static final Pattern OTHER_PROTOCOL = Pattern.compile(
             "unrecognized SSL message|certificate_required|bad_certificate|no_application_protocol|Invalid Http");
-
-    private final HostPort address;
-    private final Clock clock;
-
-    EnrollmentPort(HostPort address, Clock clock) {
-        this.address = address;
-        this.clock = clock;
-    }
 
     /** Downloads the gateway's CA certificates, and returns only the certificate that matches the pin (E3). */
     X509Certificate fetchCa(String pin, Duration timeout) {
@@ -78,15 +70,15 @@ final class EnrollmentPort {
 
     /** @param isAuthenticated whether the server is known to be the gateway, so that its advice may be repeated */
     private byte[] bodyOf(HttpsCall.Response response, boolean isAuthenticated) {
-        if (response.status == 200) {
-            return response.body;
+        if (response.status() == 200) {
+            return response.body();
         }
-        boolean isTransient = response.status == 429 || response.status >= 500;
+        boolean isTransient = response.status() == 429 || response.status() >= 500;
         Optional<EnrollmentException> refusal =
-                isAuthenticated ? refusal(response.body, isTransient) : Optional.empty();
+                isAuthenticated ? refusal(response.body(), isTransient) : Optional.empty();
         throw refusal.orElseGet(() -> isTransient
-                ? unreachable("it is unavailable or overloaded (HTTP status " + response.status + ")")
-                : wrongPort("it responded with HTTP status " + response.status));
+                ? unreachable("it is unavailable or overloaded (HTTP status " + response.status() + ")")
+                : wrongPort("it responded with HTTP status " + response.status()));
     }
 
     private Optional<EnrollmentException> refusal(byte[] body, boolean isTransient) {

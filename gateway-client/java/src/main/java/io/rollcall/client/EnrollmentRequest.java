@@ -13,7 +13,6 @@ import io.rollcall.join.JoinToken;
 import io.rollcall.join.MachineName;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -28,30 +27,26 @@ import java.util.Optional;
 final class EnrollmentRequest {
     private final KeyPair key;
     private final String namespace;
-    private final Map.Entry<String, Object> proof;
-    private final Map<String, Object> optionalClaims = new HashMap<>();
+    private final Map<String, Object> claims = new HashMap<>();
 
-    private EnrollmentRequest(KeyPair key, String namespace, Map.Entry<String, Object> proof) {
+    private EnrollmentRequest(KeyPair key, String namespace, Optional<Path> kubernetesToken) {
         this.key = key;
         this.namespace = namespace;
-        this.proof = proof;
+        // Read the file for each request, because the kubelet replaces the token before it expires.
+        kubernetesToken.ifPresent(file -> claims.put("kubernetes_token", CredentialFile.token(file)));
     }
 
     /** @param identity the identity that the directory must keep, if it has one */
     static EnrollmentRequest enrollment(
             KeyPair key, JoinToken token, EnrollmentOptions options, Optional<String> identity) {
-        Map.Entry<String, Object> proof = options.kubernetesToken()
-                .map(EnrollmentRequest::podProof)
-                .orElseGet(() -> joinProof(token.secret().orElseThrow(), identity));
-        EnrollmentRequest request = new EnrollmentRequest(key, token.namespace(), proof);
-        options.name().or(EnrollmentRequest::hostName).ifPresent(name -> request.optionalClaims.put("name", name));
+        EnrollmentRequest request = new EnrollmentRequest(key, token.namespace(), options.kubernetesToken());
+        token.secret().ifPresent(secret -> {
+            Map<String, String> proof = new HashMap<>(Map.of("id", secret.id(), "secret", secret.value()));
+            identity.ifPresent(kept -> proof.put("identity", kept));
+            request.claims.put("join_token", proof);
+        });
+        options.name().or(EnrollmentRequest::hostName).ifPresent(name -> request.claims.put("name", name));
         return request;
-    }
-
-    private static Map.Entry<String, Object> joinProof(JoinToken.Secret secret, Optional<String> identity) {
-        Map<String, String> proof = new HashMap<>(Map.of("id", secret.id(), "secret", secret.value()));
-        identity.ifPresent(kept -> proof.put("identity", kept));
-        return Map.entry("join_token", proof);
     }
 
     /** Prefers Linux's file, because the JDK returns the host name only if it can resolve that name. */
@@ -68,22 +63,16 @@ final class EnrollmentRequest {
     }
 
     static EnrollmentRequest renewal(KeyPair key, EnrollmentState state, Optional<Path> kubernetesToken) {
-        return new EnrollmentRequest(
-                key,
-                state.namespace(),
-                kubernetesToken
-                        .map(EnrollmentRequest::podProof)
-                        .orElseGet(() -> Map.entry("identity", state.identity())));
+        EnrollmentRequest request = new EnrollmentRequest(key, state.namespace(), kubernetesToken);
+        if (kubernetesToken.isEmpty()) {
+            request.claims.put("identity", state.identity());
+        }
+        return request;
     }
 
     /** Keeps the gateway from assuming that its reply will be installed. */
     void reportInstalled(String version) {
-        optionalClaims.put("installed_version", version);
-    }
-
-    /** Reads the file for each request, because the kubelet replaces the token before it expires. */
-    private static Map.Entry<String, Object> podProof(Path file) {
-        return Map.entry("kubernetes_token", new String(CredentialFile.read(file), StandardCharsets.US_ASCII).strip());
+        claims.put("installed_version", version);
     }
 
     /** Returns the request as a compact JWS (RFC 7515). */
@@ -92,12 +81,7 @@ final class EnrollmentRequest {
                 .type(new JOSEObjectType("rollcall-enroll+jwt"))
                 .jwk(new ECKey.Builder(Curve.P_256, (ECPublicKey) key.getPublic()).build())
                 .build();
-        Map<String, Object> claims = new HashMap<>(optionalClaims);
-        claims.putAll(Map.ofEntries(
-                Map.entry("aud", "rollcall-enrollment"),
-                Map.entry("namespace", namespace),
-                Map.entry("iat", now.getEpochSecond()),
-                proof));
+        claims.putAll(Map.of("aud", "rollcall-enrollment", "namespace", namespace, "iat", now.getEpochSecond()));
         JWSObject request = new JWSObject(header, new Payload(claims));
         try {
             request.sign(new ECDSASigner((ECPrivateKey) key.getPrivate()));

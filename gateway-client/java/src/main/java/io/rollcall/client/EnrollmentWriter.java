@@ -4,11 +4,10 @@ import static io.rollcall.client.EnrollmentDirectory.CURRENT;
 import static io.rollcall.client.EnrollmentDirectory.KEY;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.rollcall.file.DurableFiles;
 import io.rollcall.pem.KeyPairPem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -85,7 +84,7 @@ final class EnrollmentWriter {
         } finally {
             Files.delete(temporary);
         }
-        sync(path);
+        DurableFiles.syncDirectory(path);
     }
 
     private static String generateKey() {
@@ -116,7 +115,7 @@ final class EnrollmentWriter {
                 removeDanglingLinks();
                 throw e;
             }
-            sync(path);
+            DurableFiles.syncDirectory(path);
             deleteOlderThan(issued, List.of(previous, path.resolve(Files.readSymbolicLink(current))));
         } catch (IOException | UnsupportedOperationException e) {
             throw unwritable(e);
@@ -131,7 +130,7 @@ final class EnrollmentWriter {
         boolean isGroupWritable =
                 isSharedWithGroup() && Files.getPosixFilePermissions(path).containsAll(mode("----w----"));
         Files.setPosixFilePermissions(issued, mode(isGroupWritable ? "rwxrwxr-x" : "rwxr-xr-x"));
-        sync(issued);
+        DurableFiles.syncDirectory(issued);
         for (String name : files.keySet()) {
             try {
                 Files.createSymbolicLink(path.resolve(name), Path.of(CURRENT, name));
@@ -183,19 +182,7 @@ final class EnrollmentWriter {
 
     private static void write(Path file, String content, String mode) throws IOException {
         Files.setPosixFilePermissions(file, mode(mode));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(content);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        Files.write(file, content.getBytes(StandardCharsets.UTF_8), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     }
 
     private static Set<PosixFilePermission> mode(String text) {

@@ -1,18 +1,12 @@
 package io.rollcall.client;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
-
+import io.rollcall.file.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -90,7 +84,7 @@ public final class EpochFile {
     public void delete() {
         try {
             if (Files.deleteIfExists(file)) {
-                syncDirectory();
+                DurableFiles.syncDirectory(file.resolveSibling("."));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + file + ": " + e, e);
@@ -119,22 +113,11 @@ public final class EpochFile {
     void write(Content content) {
         String line =
                 "epoch=" + content.epoch() + " state=" + content.state().name().toLowerCase(Locale.ROOT) + "\n";
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.createDirectories(file.getParent());
-            Files.writeString(temporary, line, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            syncDirectory();
+            DurableFiles.replace(file, line);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file + ": " + e, e);
-        }
-    }
-
-    private void syncDirectory() throws IOException {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) { // Windows cannot open a directory.
-            try (FileChannel directory = FileChannel.open(file.getParent())) {
-                directory.force(true);
-            }
         }
     }
 }

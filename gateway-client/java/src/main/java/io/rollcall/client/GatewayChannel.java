@@ -24,7 +24,7 @@ final class GatewayChannel extends Channel {
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         ServerChannel server = calls.preferred();
-        ClientCall<Q, R> call = server.channel().newCall(method, RetryingCalls.withToken(options, server));
+        ClientCall<Q, R> call = server.channel().newCall(method, server.withToken(options));
         return new Call<>(call, server, method.getType() != MethodDescriptor.MethodType.UNARY);
     }
 

@@ -9,7 +9,6 @@ import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.HealthCheckRequest;
-import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
 import java.io.UncheckedIOException;
@@ -18,13 +17,13 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for a Rollcall gateway. The client acts as the node, operator or reader in its certificate.
@@ -124,9 +123,8 @@ public final class GatewayClient implements AutoCloseable {
                 .min(Comparator.comparing(InetAddress::isLinkLocalAddress)
                         .thenComparing(InetAddress::isLoopbackAddress))
                 .map(Host::of)
-                .orElseThrow(() -> GatewayException.from(Status.UNAVAILABLE
-                        .withDescription("cannot resolve or find a route to " + pool.targets())
-                        .asRuntimeException()));
+                .orElseThrow(() -> GatewayException.from(
+                        Status.UNAVAILABLE.withDescription("cannot resolve or find a route to " + pool.targets())));
     }
 
     /** Like {@link #register(NodeDescription, SessionListener)}, but without a listener for session events. */
@@ -151,16 +149,8 @@ public final class GatewayClient implements AutoCloseable {
      * @throws IllegalStateException if the client's certificate does not belong to a node
      */
     public NodeSession register(NodeDescription description, SessionListener listener, Duration timeout) {
-        return register(description, listener, timeout, new SystemScheduler(), new SecureRandom());
-    }
-
-    NodeSession register(
-            NodeDescription description,
-            SessionListener listener,
-            Duration timeout,
-            SessionScheduler scheduler,
-            RandomGenerator random) {
-        return register(description.notLeaderEligible(), listener, timeout, scheduler, random, NodeSession::new);
+        NodeDescription ineligible = description.notLeaderEligible();
+        return register(ineligible, listener, timeout, new SystemScheduler(), new SecureRandom(), NodeSession::new);
     }
 
     <S extends NodeSession> S register(
@@ -204,7 +194,7 @@ public final class GatewayClient implements AutoCloseable {
      * @throws IllegalStateException if the client's certificate does not belong to a node
      */
     public ClusterMember join(NodeDescription description, SessionListener listener) {
-        return start(new ClusterMember(this, calls, requireNodeId(), description, null, listener, members::remove));
+        return startMember(description, null, listener);
     }
 
     /**
@@ -221,11 +211,11 @@ public final class GatewayClient implements AutoCloseable {
                     "node " + requireNodeId() + " is ephemeral, but a member with a disk must keep"
                             + " its id; enroll an empty credentials directory with a join token that is not ephemeral");
         }
-        return start(
-                new ClusterMember(this, calls, requireNodeId(), description, epochFile, listener, members::remove));
+        return startMember(description, epochFile, listener);
     }
 
-    private ClusterMember start(ClusterMember member) {
+    private ClusterMember startMember(NodeDescription node, @Nullable EpochFile epochFile, SessionListener listener) {
+        var member = new ClusterMember(this, calls, requireNodeId(), node, epochFile, listener, members::remove);
         members.add(member);
         member.register();
         return member;
@@ -286,7 +276,7 @@ public final class GatewayClient implements AutoCloseable {
         if (identity.nodeId().isPresent()) {
             // A node that removes itself must send the id of its current session (the incarnation). An operator may
             // omit that id.
-            findNode(nodeId).ifPresent(node -> request.setIncarnation(node.getIncarnation()));
+            nodes().find(nodeId).ifPresent(node -> request.setIncarnation(node.incarnation()));
         }
         return calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request.build())
                 .getStatus()
@@ -307,20 +297,11 @@ public final class GatewayClient implements AutoCloseable {
      */
     public LeaderReport reportLeader(int leaderId, OptionalLong term) {
         int ownId = requireNodeId();
-        NodeInfo registered =
-                findNode(ownId).orElseThrow(() -> new IllegalStateException("node " + ownId + " is not registered"));
+        Node registered = nodes().find(ownId)
+                .orElseThrow(() -> new IllegalStateException("node " + ownId + " is not registered"));
         return LeaderReport.of(calls.call(
                 GatewayServiceGrpc.getUpdateLeaderMethod(),
-                LeaderReport.request(leaderId, registered.getIncarnation(), term)));
-    }
-
-    private Optional<NodeInfo> findNode(int nodeId) {
-        return reads
-                .read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance())
-                .getNodesList()
-                .stream()
-                .filter(node -> node.getNodeId() == nodeId)
-                .findFirst();
+                LeaderReport.request(leaderId, registered.incarnation(), term)));
     }
 
     /**

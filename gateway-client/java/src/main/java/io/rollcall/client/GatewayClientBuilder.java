@@ -199,7 +199,7 @@ public final class GatewayClientBuilder {
         String server = serverName;
         CallLimits callLimits = limits;
         List<ClientInterceptor> callInterceptors = List.copyOf(interceptors);
-        Function<NodeCredentials, TlsDialer> reader = it -> TlsDialer.read(it, server, callLimits, callInterceptors);
+        Function<NodeCredentials, TlsDialer> reader = it -> new TlsDialer(it, server, callLimits, callInterceptors);
         if (enrolled.isPresent()) {
             return renewing(enrolled.get(), files, reader);
         }
@@ -237,15 +237,8 @@ public final class GatewayClientBuilder {
             return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, announced, renewer);
         });
         ChannelPool pool = pool(addresses, identity, files, dialers::get);
-        renewer.start(
-                new RenewalListener() {
-                    @Override
-                    public void renewed(EnrollmentState state) {
-                        // A client with only an idle watch makes no call that would notice the new files.
-                        pool.reconnectIfCredentialsChanged();
-                    }
-                },
-                false);
+        // A client with only an idle watch makes no call that would notice the new files.
+        renewer.start(state -> pool.reconnectIfCredentialsChanged(), false);
         Supplier<PeerTls> peerTls =
                 () -> PeerTls.read(files.certificate(), () -> dialers.get().tls());
         GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close, peerTls);
@@ -272,12 +265,7 @@ public final class GatewayClientBuilder {
     private GatewayClient plaintext(int nodeId) {
         SpiffeId identity = new SpiffeId("spiffe://test/ns/test/node/" + nodeId, "test", OptionalInt.of(nodeId), false);
         Dialer dialer = new PlaintextDialer(limits, List.copyOf(interceptors));
-        for (Target target : targets) {
-            if (!target.isLoopback()) {
-                throw new IllegalStateException(
-                        "cannot connect to " + target + " without TLS: only loopback addresses are allowed");
-            }
-        }
+        targets.forEach(Target::requireLoopback);
         return new GatewayClient(
                 identity,
                 new ChannelPool(TargetOrder.order(targets, identity.uri()), () -> dialer, List::of, new SecureRandom()),

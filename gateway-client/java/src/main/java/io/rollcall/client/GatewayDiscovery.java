@@ -55,14 +55,14 @@ public interface GatewayDiscovery {
      * Returns the namespace's nodes, including this node if it has joined. Nodes whose lease has expired are omitted.
      */
     default List<Node> clusterNodes() {
-        return membership().nodes();
+        return membership().client().nodes().nodes();
     }
 
     /**
      * Returns the cluster's leader, as reported to the gateway by the cluster's nodes, or empty if no leader is known.
      */
     default Optional<Node> clusterLeader() {
-        return membership().leader();
+        return membership().client().leader().leader();
     }
 
     /**
@@ -79,7 +79,7 @@ public interface GatewayDiscovery {
      * @throws IllegalStateException if this node has not joined
      */
     default LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        return membership().reportLeader(leaderId, term);
+        return membership().session().reportLeader(leaderId, term);
     }
 
     /** Closes the session and deregisters the node. Does not throw if the gateway is unreachable. */

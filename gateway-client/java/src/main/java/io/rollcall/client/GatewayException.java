@@ -51,8 +51,8 @@ public final class GatewayException extends RuntimeException {
     }
 
     /** Creates an exception for a failure that the client detected locally. */
-    static GatewayException from(StatusRuntimeException e) {
-        return of(e, "", Optional.empty());
+    static GatewayException from(Status status) {
+        return of(status.asRuntimeException(), "", Optional.empty());
     }
 
     /** Creates an exception for a failed call to the given address. */
@@ -206,11 +206,9 @@ public final class GatewayException extends RuntimeException {
      */
     private static String formatDescription(Status status) {
         String description = Optional.ofNullable(status.getDescription()).orElse("");
-        Throwable rootCause = status.getCause();
-        while (rootCause != null && rootCause.getCause() != null && rootCause.getCause() != rootCause) {
-            rootCause = rootCause.getCause();
-        }
-        String rootMessage = rootCause == null ? null : rootCause.getMessage();
+        List<Throwable> causes = ConnectionFault.causes(status.getCause());
+        String rootMessage =
+                causes.isEmpty() ? null : causes.get(causes.size() - 1).getMessage();
         String first = description.lines().findFirst().orElse("");
         if (rootMessage == null || description.contains(rootMessage)) {
             return first.isEmpty() ? "" : ": " + first;

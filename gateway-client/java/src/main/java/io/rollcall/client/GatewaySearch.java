@@ -116,7 +116,7 @@ final class GatewaySearch {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
         try (Attempts<GetLeaderRequest, GetLeaderResponse> checks =
                 new Attempts<>(GatewayServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.getDefaultInstance())) {
-            candidates.forEach(candidate -> checks.start(candidate, RetryingCalls.withToken(options, candidate)));
+            candidates.forEach(candidate -> checks.start(candidate, candidate.withToken(options)));
             while (!checks.isEmpty() && !bestState.isCurrent()) {
                 Attempts.Attempt<GetLeaderResponse> check = checks.awaitNext();
                 try {

@@ -88,7 +88,7 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+    public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
         try {
             delegate.checkServerTrusted(chain, authType, socket);
@@ -99,11 +99,7 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        try {
-            delegate.checkServerTrusted(chain, authType);
-        } catch (CertificateException e) {
-            throw withDetails(chain, e);
-        }
+        checkServerTrusted(chain, authType, (Socket) null);
     }
 
     private static CertificateException withDetails(X509Certificate[] chain, CertificateException failure) {
@@ -114,12 +110,11 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
             return new ValidityException(
                     "is not valid until " + chain[0].getNotBefore().toInstant(), failure);
         }
-        return isUntrusted(failure.getCause()) && chain.length > 0
-                ? new UntrustedException(
-                        commonName(
-                                chain[chain.length - 1].getIssuerX500Principal().getName()),
-                        failure)
-                : failure;
+        if (chain.length > 0 && isUntrusted(failure.getCause())) {
+            String issuer = chain[chain.length - 1].getIssuerX500Principal().getName();
+            return new UntrustedException(commonName(issuer), failure);
+        }
+        return failure;
     }
 
     /**

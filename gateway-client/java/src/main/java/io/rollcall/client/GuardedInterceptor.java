@@ -63,8 +63,8 @@ record GuardedInterceptor(ClientInterceptor delegate) implements ClientIntercept
         }
     }
 
-    private static <Q, R> ClientCall<Q, R> withListener(
-            ClientCall<Q, R> call, UnaryOperator<ClientCall.Listener<R>> wrapper) {
+    /** Returns a call that wraps the listener with which it is started. */
+    static <Q, R> ClientCall<Q, R> withListener(ClientCall<Q, R> call, UnaryOperator<ClientCall.Listener<R>> wrapper) {
         return new SimpleForwardingClientCall<>(call) {
             @Override
             public void start(ClientCall.Listener<R> listener, Metadata headers) {

@@ -104,11 +104,9 @@ final class HeartbeatSender {
                 calls.preferred().token() instanceof BearerToken bearer ? bearer.validity() : Optional.empty();
         Optional<Validity> presented = previousToken;
         boolean hasChanged = !token.equals(presented);
+        boolean expiresSoon = token.isPresent() && token.get().expiresSoon(Instant.now());
         previousToken = token;
-        if (stream != null
-                && (hasChanged
-                        || token.filter(validity -> validity.expiresSoon(Instant.now()))
-                                .isPresent())) {
+        if (stream != null && (hasChanged || expiresSoon)) {
             try {
                 sendUnary(request, timeout);
             } catch (GatewayException e) {
@@ -134,7 +132,7 @@ final class HeartbeatSender {
         HeartbeatStream current = stream;
         if (current == null || !current.isOpenOn(server)) {
             close();
-            current = calls.openHeartbeatStream(server, this::onStreamBroken);
+            current = new HeartbeatStream(server, this::onStreamBroken);
             stream = current;
         }
         try {
@@ -146,9 +144,7 @@ final class HeartbeatSender {
             return reply;
         } catch (StatusRuntimeException e) {
             close();
-            GatewayException failure = server.describe(e);
-            calls.recordFailure(server, e.getStatus().getCode(), failure.isBehind());
-            throw failure;
+            throw calls.recordFailure(server, e);
         }
     }
 

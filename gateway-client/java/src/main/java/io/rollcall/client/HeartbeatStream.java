@@ -10,7 +10,6 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,33 +33,23 @@ final class HeartbeatStream implements StreamObserver<HeartbeatResponse> {
     private final AtomicReference<@Nullable CompletableFuture<HeartbeatResponse>> pendingResponse =
             new AtomicReference<>();
     private final ClientCall<HeartbeatRequest, HeartbeatResponse> call;
-    private @Nullable StreamObserver<HeartbeatRequest> requests;
+    private final StreamObserver<HeartbeatRequest> requests;
     private volatile @Nullable StatusRuntimeException failure;
     private volatile boolean isClosed;
     private volatile int responseCount;
-
-    private HeartbeatStream(
-            ServerChannel server,
-            ClientCall<HeartbeatRequest, HeartbeatResponse> call,
-            BiConsumer<HeartbeatStream, GatewayException> onBroken) {
-        this.server = server;
-        this.call = call;
-        this.onBroken = onBroken;
-    }
 
     /**
      * Opens a stream on the given channel.
      *
      * @param onBroken called on a gRPC thread if the stream closes while no heartbeat is in flight
      */
-    static HeartbeatStream open(
-            ServerChannel server, CallOptions options, BiConsumer<HeartbeatStream, GatewayException> onBroken) {
-        ClientCall<HeartbeatRequest, HeartbeatResponse> call =
-                server.channel().newCall(GatewayServiceGrpc.getKeepAliveMethod(), options);
-        HeartbeatStream stream = new HeartbeatStream(server, call, onBroken);
-        stream.requests = ClientCalls.asyncBidiStreamingCall(call, stream);
-        server.registerStream(stream.canceler);
-        return stream;
+    HeartbeatStream(ServerChannel server, BiConsumer<HeartbeatStream, GatewayException> onBroken) {
+        this.server = server;
+        this.onBroken = onBroken;
+        CallOptions options = server.withToken(CallOptions.DEFAULT);
+        this.call = server.channel().newCall(GatewayServiceGrpc.getKeepAliveMethod(), options);
+        this.requests = ClientCalls.asyncBidiStreamingCall(call, this);
+        server.registerStream(canceler);
     }
 
     /**
@@ -76,7 +65,7 @@ final class HeartbeatStream implements StreamObserver<HeartbeatResponse> {
         if (earlierFailure != null) {
             throw earlierFailure;
         }
-        Objects.requireNonNull(requests, "opened").onNext(request);
+        requests.onNext(request);
         try {
             return response.get(Math.max(1, timeout.toMillis()), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

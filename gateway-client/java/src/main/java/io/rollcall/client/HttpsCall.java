@@ -39,16 +39,8 @@ final class HttpsCall {
     private volatile boolean isAbandoned;
     private volatile boolean isHostNameWrong;
 
-    /** A response. The class is not a record, because records do not compare arrays by content. */
-    static final class Response {
-        final int status;
-        final byte[] body;
-
-        Response(int status, byte[] body) {
-            this.status = status;
-            this.body = body;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // Responses are never compared.
+    record Response(int status, byte[] body) {}
 
     /** Thrown when a trusted CA issued the server's certificate, but not for the host in the address. */
     static final class WrongHostNameException extends IOException {

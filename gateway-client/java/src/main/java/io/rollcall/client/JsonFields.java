@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of an enrollment reply or of {@code enrollment.json}. Each method throws {@link IllegalArgumentException}
- * if the text or a field does not have the expected form.
+ * The fields of an enrollment reply, of {@code enrollment.json} or of a token. A method throws
+ * {@link IllegalArgumentException} if the text or a required field does not have the expected form.
  */
 final class JsonFields {
     /** The end of the year 9999, in seconds since the Unix epoch. */
     private static final long MAX_SECONDS = 253_402_300_799L;
+
+    static final JsonFields EMPTY = new JsonFields(new JsonObject());
 
     private final JsonObject object;
 
@@ -46,14 +48,17 @@ final class JsonFields {
         return optionalText(name).orElseThrow(() -> invalid(name));
     }
 
+    Optional<Long> optionalSeconds(String name) {
+        double seconds = object.get(name) instanceof JsonPrimitive value && value.isNumber() ? value.getAsDouble() : -1;
+        return seconds >= 0 && seconds <= MAX_SECONDS ? Optional.of((long) seconds) : Optional.empty();
+    }
+
     long seconds(String name) {
-        if (object.get(name) instanceof JsonPrimitive value
-                && value.isNumber()
-                && value.getAsDouble() >= 0
-                && value.getAsDouble() <= MAX_SECONDS) {
-            return (long) value.getAsDouble();
-        }
-        throw invalid(name);
+        return optionalSeconds(name).orElseThrow(() -> invalid(name));
+    }
+
+    JsonFields objectOrEmpty(String name) {
+        return object.get(name) instanceof JsonObject nested ? new JsonFields(nested) : EMPTY;
     }
 
     /** Returns a list of at least one {@code host:port} address. */

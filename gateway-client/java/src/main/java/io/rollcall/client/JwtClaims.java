@@ -1,10 +1,5 @@
 package io.rollcall.client;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
@@ -14,30 +9,16 @@ import java.util.Optional;
  * The JWT claims that the client checks before it sends its token (RFC 7519 §4.1, RFC 8705 §3.1). Claims that cannot be
  * parsed are ignored here, because the gateway validates the token and reports the problem.
  */
-final class JwtClaims {
-    /** The end of the year 9999, in seconds since the Unix epoch. */
-    private static final long MAX_EPOCH_SECONDS = 253_402_300_799L;
-
-    private final JsonObject claims;
-
-    private JwtClaims(JsonObject claims) {
-        this.claims = claims;
-    }
+record JwtClaims(JsonFields claims) {
 
     static JwtClaims of(String token) {
         String[] parts = token.split("\\.", -1);
-        if (parts.length == 3) {
-            try {
-                String payload = new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8);
-                JsonElement claims = JsonParser.parseString(payload);
-                if (claims.isJsonObject()) {
-                    return new JwtClaims(claims.getAsJsonObject());
-                }
-            } catch (IllegalArgumentException | JsonParseException e) {
-                return new JwtClaims(new JsonObject());
-            }
+        try {
+            return new JwtClaims(
+                    parts.length == 3 ? JsonFields.parse(Base64.getUrlDecoder().decode(parts[1])) : JsonFields.EMPTY);
+        } catch (IllegalArgumentException e) {
+            return new JwtClaims(JsonFields.EMPTY);
         }
-        return new JwtClaims(new JsonObject());
     }
 
     /**
@@ -54,23 +35,10 @@ final class JwtClaims {
      * Returns the thumbprint of the client certificate that the token is bound to, or empty if the token is not bound.
      */
     Optional<String> boundTo() {
-        return claims.get("cnf") instanceof JsonObject confirmation
-                ? primitive(confirmation, "x5t#S256").map(JsonElement::getAsString)
-                : Optional.empty();
+        return claims.objectOrEmpty("cnf").optionalText("x5t#S256");
     }
 
     private Optional<Instant> date(String claim) {
-        try {
-            return primitive(claims, claim)
-                    .map(JsonElement::getAsDouble)
-                    .filter(seconds -> seconds >= 0 && seconds <= MAX_EPOCH_SECONDS)
-                    .map(seconds -> Instant.ofEpochSecond(seconds.longValue()));
-        } catch (NumberFormatException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<JsonElement> primitive(JsonObject object, String name) {
-        return Optional.ofNullable(object.get(name)).filter(JsonElement::isJsonPrimitive);
+        return claims.optionalSeconds(claim).map(Instant::ofEpochSecond);
     }
 }

@@ -25,7 +25,7 @@ public record LeaderReport(boolean accepted, OptionalInt leaderId, long term, St
     static LeaderReport of(UpdateLeaderResponse reply) {
         return new LeaderReport(
                 reply.getStatus().equals("updated"),
-                WireIds.of(reply.hasLeaderNodeId(), reply.getLeaderNodeId()),
+                reply.hasLeaderNodeId() ? OptionalInt.of(reply.getLeaderNodeId()) : OptionalInt.empty(),
                 reply.getTerm(),
                 reply.getMessage());
     }

@@ -4,7 +4,6 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -15,37 +14,27 @@ import java.io.IOException;
  * Reports every lost connection as UNAVAILABLE, which is the status that makes the client retry at the next address.
  * Without this interceptor, grpc-netty 1.83 reports UNKNOWN ("channel closed") if the connection breaks while a request
  * is being written.
+ *
+ * @param onUnavailable runs when a call fails with UNAVAILABLE and no trailers, before the caller is notified
  */
-final class LostConnectionInterceptor implements ClientInterceptor {
-    private final Runnable onUnavailable;
-
-    /** @param onUnavailable runs when a call fails with UNAVAILABLE and no trailers, before the caller is notified */
-    LostConnectionInterceptor(Runnable onUnavailable) {
-        this.onUnavailable = onUnavailable;
-    }
+record LostConnectionInterceptor(Runnable onUnavailable) implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        ClientCall<Q, R> call = next.newCall(method, options);
+        return GuardedInterceptor.withListener(call, listener -> new SimpleForwardingClientCallListener<>(listener) {
             @Override
-            public void start(ClientCall.Listener<R> listener, Metadata headers) {
-                super.start(
-                        new SimpleForwardingClientCallListener<>(listener) {
-                            @Override
-                            public void onClose(Status status, Metadata trailers) {
-                                Status reported = corrected(status);
-                                // Trailers show that the connection works. The channel's state does not, because a
-                                // first call can complete before that state changes to READY.
-                                if (reported.getCode() == Status.Code.UNAVAILABLE
-                                        && trailers.keys().isEmpty()) {
-                                    onUnavailable.run();
-                                }
-                                super.onClose(reported, trailers);
-                            }
-                        },
-                        headers);
+            public void onClose(Status status, Metadata trailers) {
+                Status reported = corrected(status);
+                // Trailers show that the connection works. The channel's state does not, because a
+                // first call can complete before that state changes to READY.
+                if (reported.getCode() == Status.Code.UNAVAILABLE
+                        && trailers.keys().isEmpty()) {
+                    onUnavailable.run();
+                }
+                super.onClose(reported, trailers);
             }
-        };
+        });
     }
 
     /**

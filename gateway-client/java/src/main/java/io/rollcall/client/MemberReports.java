@@ -164,32 +164,26 @@ final class MemberReports {
             hasNews = false;
             current = ready;
         }
-        Optional<Registration> registration = loop.latest();
-        if (current == null || registration.isEmpty() || loop.state().isTerminal()) {
+        Registration registration = loop.latest().orElse(null);
+        if (current == null || registration == null || loop.state().isTerminal()) {
             return;
         }
         try {
             if (!current.result().isDone()) {
-                sendReady(current, registration.get());
+                sendReady(current, registration);
             }
             if (current.isAcknowledged() && !loop.isUnready()) {
-                sendLeader(registration.get());
+                sendLeader(registration);
             }
             failure = null;
             backoff.reset();
         } catch (GatewayException e) {
             failure = e;
-            log.debug(
-                    "A report of node {} failed; retrying: {}",
-                    registration.get().nodeId(),
-                    e.getMessage());
+            log.debug("A report of node {} failed; retrying: {}", registration.nodeId(), e.getMessage());
             repeatAfter(backoff.next(e, Collections.min(List.of(MAX_BACKOFF, loop.interval()))));
         } catch (Throwable e) { // The application's interceptors can throw anything.
             if (!loop.state().isTerminal()) {
-                log.error(
-                        "Unexpected error in a report of node {}; retrying",
-                        registration.get().nodeId(),
-                        e);
+                log.error("Unexpected error in a report of node {}; retrying", registration.nodeId(), e);
                 repeatAfter(MAX_BACKOFF);
             }
         }

@@ -1,7 +1,5 @@
 package io.rollcall.client;
 
-import java.util.Locale;
-
 /** A node's status, as seen by the gateway. */
 public enum NodeStatus {
     /** The node has sent a heartbeat recently. */
@@ -14,11 +12,11 @@ public enum NodeStatus {
     OTHER;
 
     static NodeStatus of(String wireName) {
-        for (NodeStatus status : values()) {
-            if (status.name().toLowerCase(Locale.ROOT).equals(wireName)) {
-                return status;
-            }
-        }
-        return OTHER;
+        return switch (wireName) {
+            case "active" -> ACTIVE;
+            case "suspected" -> SUSPECTED;
+            case "failed" -> FAILED;
+            default -> OTHER;
+        };
     }
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
 public interface RenewalListener {
 
     /** Called when the directory has new credentials, regardless of which process renewed them. */
-    default void renewed(EnrollmentState state) {}
+    void renewed(EnrollmentState state);
 
     /** Called after each failed renewal. The previous credentials stay in place. */
     default void failed(CredentialsException cause, Duration retryDelay) {}

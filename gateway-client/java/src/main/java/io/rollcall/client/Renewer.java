@@ -42,7 +42,7 @@ final class Renewer implements Renewal {
     /** A check needs its own scheduler, because its call may wait for a renewal. */
     private final SessionScheduler checks = new SystemScheduler();
 
-    private volatile RenewalListener listener = new RenewalListener() {};
+    private volatile RenewalListener listener = renewed -> {};
     private EnrollmentState state;
     /** The time of the next renewal or retry, as a {@link SessionScheduler#nanoTime} value. */
     private long dueAt;

@@ -1,7 +1,6 @@
 package io.rollcall.client;
 
 import com.google.protobuf.Message;
-import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -20,7 +19,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +39,6 @@ final class RetryingCalls {
 
     private final ChannelPool pool;
     private final CallLimits limits;
-    private final SharedThreads threads = SharedThreads.INSTANCE;
     private final CopyOnWriteArrayList<Consumer<Revision>> observers = new CopyOnWriteArrayList<>();
     private final ReadPosition position = new ReadPosition();
 
@@ -109,7 +106,7 @@ final class RetryingCalls {
                     boolean isFirst = bestFailure == null && attempts.isEmpty();
                     if ((isFirst || !deadline.isExpired()) && !tried.contains(next.target())) {
                         CallOptions options = CallOptions.DEFAULT.withDeadline(deadline);
-                        attempts.start(next, needsToken(method) ? withToken(options, next) : options);
+                        attempts.start(next, needsToken(method) ? next.withToken(options) : options);
                         current = next;
                         shareEnd = shareEnd(deadline, next, tried);
                         tried.add(next.target());
@@ -205,11 +202,6 @@ final class RetryingCalls {
         return pool.preferred();
     }
 
-    /** Opens a heartbeat stream on the given channel. See {@link HeartbeatStream#open}. */
-    HeartbeatStream openHeartbeatStream(ServerChannel server, BiConsumer<HeartbeatStream, GatewayException> onBroken) {
-        return HeartbeatStream.open(server, withToken(CallOptions.DEFAULT, server), onBroken);
-    }
-
     /**
      * Records that the gateway responded, either to a unary call or on a stream. Passes the response's revision to the
      * observers.
@@ -252,6 +244,13 @@ final class RetryingCalls {
         }
     }
 
+    /** Records the failure of a stream, and returns the exception that explains it. */
+    GatewayException recordFailure(ServerChannel server, StatusRuntimeException cause) {
+        GatewayException failure = server.describe(cause);
+        recordFailure(server, cause.getStatus().getCode(), failure.isBehind());
+        return failure;
+    }
+
     private static boolean needsFailover(Status.Code code) {
         return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
     }
@@ -269,12 +268,12 @@ final class RetryingCalls {
     <Q extends Message, R extends Message> void stream(
             MethodDescriptor<Q, R> method, Q request, Duration firstMessageTimeout, Consumer<R> consumer) {
         ServerChannel server = pool.preferred();
-        CallOptions options = withToken(CallOptions.DEFAULT, server);
+        CallOptions options = server.withToken(CallOptions.DEFAULT);
         Context.CancellableContext call = Context.current().withCancellation();
         Context previous = call.attach();
         Runnable canceler = () -> call.cancel(null);
         // gRPC reports a cancellation whose cause is a TimeoutException as DEADLINE_EXCEEDED.
-        Future<?> timeout = threads.schedule(
+        Future<?> timeout = SharedThreads.INSTANCE.schedule(
                 () -> call.cancel(new TimeoutException("the stream delivered no message")),
                 firstMessageTimeout.toNanos());
         server.registerStream(canceler);
@@ -293,20 +292,13 @@ final class RetryingCalls {
                 }
             }
         } catch (StatusRuntimeException e) {
-            GatewayException failure = server.describe(e);
-            recordFailure(server, e.getStatus().getCode(), failure.isBehind());
-            throw failure;
+            throw recordFailure(server, e);
         } finally {
             timeout.cancel(false);
             server.unregisterStream(canceler);
             call.detach(previous);
             call.cancel(null);
         }
-    }
-
-    static CallOptions withToken(CallOptions options, ServerChannel server) {
-        CallCredentials token = server.token();
-        return token == null ? options : options.withCallCredentials(token);
     }
 
     private static boolean needsToken(MethodDescriptor<?, ?> method) {

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
@@ -93,6 +94,10 @@ final class ServerChannel {
     @Nullable
     CallCredentials token() {
         return dialer.token();
+    }
+
+    CallOptions withToken(CallOptions options) {
+        return options.withCallCredentials(token());
     }
 
     /** Converts the failure of a call or stream into an exception that explains the cause. */

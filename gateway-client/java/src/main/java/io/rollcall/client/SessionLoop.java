@@ -221,12 +221,10 @@ final class SessionLoop {
     }
 
     private synchronized void applyRetryDelay(GatewayException refusal) {
-        refusal.retryAfter().ifPresent(delay -> {
-            long until = scheduler.nanoTime() + delay.toNanos();
-            if (until - retryNotBefore > 0) { // Only extend the wait, never shorten it.
-                retryNotBefore = until;
-            }
-        });
+        long until = scheduler.nanoTime() + refusal.retryAfterOrZero().toNanos();
+        if (until - retryNotBefore > 0) { // Only extend the wait, never shorten it.
+            retryNotBefore = until;
+        }
     }
 
     /**

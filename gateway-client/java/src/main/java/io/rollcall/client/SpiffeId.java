@@ -5,6 +5,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,11 +35,8 @@ record SpiffeId(String uri, String namespace, OptionalInt nodeId, boolean isEphe
         if (id != null && Long.parseLong(id) > Integer.MAX_VALUE) {
             throw new CredentialsException(file + " has an invalid node id " + id + " (expected: 0 to 2147483647)");
         }
-        return new SpiffeId(
-                uri,
-                matcher.group(1),
-                id == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id)),
-                isEphemeral);
+        OptionalInt nodeId = id == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id));
+        return new SpiffeId(uri, matcher.group(1), nodeId, isEphemeral);
     }
 
     /** Returns whether both identities have the same trust domain and namespace. */
@@ -63,16 +61,14 @@ record SpiffeId(String uri, String namespace, OptionalInt nodeId, boolean isEphe
     static SpiffeId of(X509Certificate certificate, Path file) {
         Collection<List<?>> names;
         try {
-            names = certificate.getSubjectAlternativeNames();
+            names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
         } catch (CertificateParsingException e) {
             throw new CredentialsException(file + ": the subject alternative names cannot be read", e);
         }
-        List<String> uris = names == null
-                ? List.of()
-                : names.stream()
-                        .filter(name -> Integer.valueOf(URI_NAME).equals(name.get(0)))
-                        .map(name -> String.valueOf(name.get(1)))
-                        .toList();
+        List<String> uris = names.stream()
+                .filter(name -> Integer.valueOf(URI_NAME).equals(name.get(0)))
+                .map(name -> String.valueOf(name.get(1)))
+                .toList();
         if (uris.size() != 1) {
             throw new CredentialsException(
                     file + " has " + uris.size() + " URI SANs (expected: exactly one, a SPIFFE ID)");

@@ -36,11 +36,11 @@ public record Stats(
                 reply.getActiveNodes(),
                 reply.getSuspectedNodes(),
                 reply.getFailedNodes(),
-                WireIds.of(reply.hasLeaderNodeId(), reply.getLeaderNodeId()),
+                reply.hasLeaderNodeId() ? OptionalInt.of(reply.getLeaderNodeId()) : OptionalInt.empty(),
                 reply.getTerm(),
                 reply.getBootstrapInitiated(),
                 reply.getBootstrapPolicy(),
-                WireTime.duration(reply.getUptime()),
+                Duration.ofMillis(Math.round(reply.getUptime() * 1000)),
                 Revision.of(reply),
                 GatewayState.ageOf(reply));
     }

@@ -16,7 +16,6 @@ final class SystemScheduler implements SessionScheduler {
     private static final Logger log = LoggerFactory.getLogger(SystemScheduler.class);
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final SharedThreads threads = SharedThreads.INSTANCE;
     private @Nullable Future<?> pending;
     /**
      * A counter that each call to {@link #schedule} increments. The timer may still fire for a task that has been
@@ -47,7 +46,7 @@ final class SystemScheduler implements SessionScheduler {
         }
         cancelPending();
         long taskGeneration = ++generation;
-        pending = threads.schedule(() -> onDue(taskGeneration, task), delay.toNanos());
+        pending = SharedThreads.INSTANCE.schedule(() -> onDue(taskGeneration, task), delay.toNanos());
     }
 
     private void cancelPending() {
@@ -65,7 +64,7 @@ final class SystemScheduler implements SessionScheduler {
         if (!isBusy) {
             isBusy = true;
             try {
-                threads.execute(this::runDueTasks);
+                SharedThreads.INSTANCE.execute(this::runDueTasks);
             } catch (OutOfMemoryError e) {
                 markIdle();
                 log.warn("Cannot create a thread for a session or watch; retrying in 1 s: {}", e.getMessage());

@@ -71,9 +71,12 @@ record Target(HostPort address, HostPort endpoint) {
         }
     }
 
-    boolean isLoopback() {
+    void requireLoopback() {
         try {
-            return InetAddress.getByName(host()).isLoopbackAddress();
+            if (!InetAddress.getByName(host()).isLoopbackAddress()) {
+                throw new IllegalStateException(
+                        "cannot connect to " + this + " without TLS: only loopback addresses are allowed");
+            }
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("target host: '" + host() + "' cannot be resolved", e);
         }

@@ -47,69 +47,43 @@ final class TlsDialer implements Dialer {
     private final CallLimits limits;
     private final List<ClientInterceptor> interceptors;
 
-    private TlsDialer(
-            SpiffeId identity,
-            PrivateKeyEntry key,
-            Validity certificate,
-            NodeCredentials files,
-            SslContext tls,
-            BearerToken token,
-            @Nullable String serverName,
-            CallLimits limits,
-            List<ClientInterceptor> interceptors) {
-        this.identity = identity;
-        this.key = key;
-        this.certificate = certificate;
-        this.files = files;
-        this.tls = tls;
-        this.token = token;
-        this.serverName = serverName;
-        this.limits = limits;
-        this.interceptors = interceptors;
-    }
-
     /**
      * Reads the credential files and creates a dialer for them.
      *
      * @throws CredentialsException if a file cannot be used, or the key or token does not match the certificate
      */
-    static TlsDialer read(
+    TlsDialer(
             NodeCredentials files,
             @Nullable String serverName,
             CallLimits limits,
             List<ClientInterceptor> interceptors) {
-        PrivateKey key = CredentialFile.privateKey(files.key());
+        this.files = files;
+        this.serverName = serverName;
+        this.limits = limits;
+        this.interceptors = interceptors;
+        PrivateKey privateKey = CredentialFile.privateKey(files.key());
         // Check that the private key matches the client certificate. During a renewal, one file may be replaced before
         // the other, and using the mismatched pair would break a working connection.
-        X509Certificate[] chain = CertificateChain.of(CredentialFile.certificates(files.certificate()), key)
+        X509Certificate[] chain = CertificateChain.of(CredentialFile.certificates(files.certificate()), privateKey)
                 .orElseThrow(() -> new CredentialsException(files.key() + " does not match " + files.certificate()))
                 .path()
                 .toArray(X509Certificate[]::new);
-        SpiffeId identity = SpiffeId.of(chain[0], files.certificate());
-        Validity certificate = new Validity(
+        this.key = new PrivateKeyEntry(privateKey, chain);
+        this.identity = SpiffeId.of(chain[0], files.certificate());
+        this.certificate = new Validity(
                 files.certificate(),
                 chain[0].getNotBefore().toInstant(),
                 chain[0].getNotAfter().toInstant());
-        BearerToken token = new BearerToken(files.token(), chain[0]);
+        this.token = new BearerToken(files.token(), chain[0]);
         try {
-            SslContext tls = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
+            this.tls = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
                     .protocols("TLSv1.3", "TLSv1.2")
-                    .keyManager(key, chain)
+                    .keyManager(privateKey, chain)
                     // Use JKS for Netty's in-memory key store. The default, PKCS12, would spend 10,000 key derivation
                     // rounds on encrypting a key that never leaves memory.
                     .keyStoreType("JKS")
                     .trustManager(GatewayTrustManager.of(CredentialFile.certificates(files.caCertificates())))
                     .build();
-            return new TlsDialer(
-                    identity,
-                    new PrivateKeyEntry(key, chain),
-                    certificate,
-                    files,
-                    tls,
-                    token,
-                    serverName,
-                    limits,
-                    interceptors);
         } catch (SSLException e) {
             throw new CredentialsException("cannot use " + files.certificate() + " for TLS: " + e.getMessage(), e);
         }
@@ -127,7 +101,9 @@ final class TlsDialer implements Dialer {
 
     private static Optional<ConnectionFault> expiry(Validity credential) {
         return Instant.now().isAfter(credential.expiresAt())
-                ? Optional.of(new ConnectionFault(credential.expiredMessage(), false))
+                ? Optional.of(new ConnectionFault(
+                        credential.file() + " expired at " + credential.expiresAt() + "; replace it with a new one",
+                        false))
                 : Optional.empty();
     }
 

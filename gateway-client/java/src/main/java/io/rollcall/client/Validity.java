@@ -16,9 +16,4 @@ record Validity(Path file, Instant notBefore, Instant expiresAt) {
         Duration tenth = Duration.between(notBefore, expiresAt).dividedBy(10);
         return now.isAfter(expiresAt.minus(tenth.compareTo(MAX_WARNING_PERIOD) < 0 ? tenth : MAX_WARNING_PERIOD));
     }
-
-    /** Returns the error message for a credential that has expired. */
-    String expiredMessage() {
-        return file + " expired at " + expiresAt + "; replace it with a new one";
-    }
 }

@@ -109,7 +109,7 @@ final class ViewAssembler {
                     ClusterChange.BootstrapState.of(part.getBootstrap()),
                     revision);
             view = snapshot;
-            listener.snapshot(snapshot);
+            Callbacks.notifyWatch(() -> listener.snapshot(snapshot));
             ViewDifference.notifyListener(before, snapshot, listener);
         }
     }
@@ -156,7 +156,7 @@ final class ViewAssembler {
         ClusterView after = new ClusterView(nodes, leader, bootstrap, revision);
         view = after;
         if (!changes.isEmpty()) {
-            listener.changed(List.copyOf(changes), after);
+            Callbacks.notifyWatch(() -> listener.changed(List.copyOf(changes), after));
         }
         ViewDifference.notifyListener(before, after, listener);
     }

@@ -11,24 +11,24 @@ final class ViewDifference {
         if (before != null) {
             for (Node previous : before.allNodes().values()) {
                 if (isLive(previous) && !isLive(after.allNodes().get(previous.id()))) {
-                    listener.nodeLeft(previous);
+                    Callbacks.notifyWatch(() -> listener.nodeLeft(previous));
                 }
             }
         }
         for (Node node : after.allNodes().values()) {
             Node previous = before == null ? null : before.allNodes().get(node.id());
             if (isLive(node) && !isLive(previous)) {
-                listener.nodeJoined(node);
+                Callbacks.notifyWatch(() -> listener.nodeJoined(node));
             }
             if (isSuspected(node) && !isSuspected(previous)) {
-                listener.nodeSuspected(node);
+                Callbacks.notifyWatch(() -> listener.nodeSuspected(node));
             }
         }
         if (before == null
                 ? after.leader().nodeId().isPresent()
                 : !before.leader().nodeId().equals(after.leader().nodeId())
                         || before.leader().term() != after.leader().term()) {
-            listener.leaderChanged(after);
+            Callbacks.notifyWatch(() -> listener.leaderChanged(after));
         }
     }
 

@@ -12,10 +12,6 @@ final class WireTime {
         return Instant.ofEpochMilli(Math.round(epochSeconds * 1000));
     }
 
-    static Duration duration(double seconds) {
-        return Duration.ofMillis(Math.round(seconds * 1000));
-    }
-
     /**
      * Converts a protocol field in milliseconds to a duration. Returns {@code fallback} if the value is 0, which is the
      * case when a legacy gateway does not send the field.

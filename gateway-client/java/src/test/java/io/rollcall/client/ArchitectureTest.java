@@ -30,6 +30,7 @@ class ArchitectureTest {
                     "com.nimbusds.jose..",
                     "org.slf4j..",
                     "org.jspecify..",
+                    "io.rollcall.file..",
                     "io.rollcall.join..",
                     "io.rollcall.net..",
                     "io.rollcall.pem..",

@@ -215,7 +215,12 @@ class CredentialsTest {
         replace("token.jwt", tokenOf(now.minusSeconds(60), now.plusSeconds(60)));
         try (GatewayClient client = builder().build()) {
             client.register(
-                    NodeDescription.of("10.0.0.7", 5000), listener, Duration.ofSeconds(30), scheduler, new Random(1));
+                    NodeDescription.of("10.0.0.7", 5000).notLeaderEligible(),
+                    listener,
+                    Duration.ofSeconds(30),
+                    scheduler,
+                    new Random(1),
+                    NodeSession::new);
             scheduler.runNext();
             assertThat(listener.callbacks).doesNotContain("token.jwt expires soon");
             replace("token.jwt", tokenOf(now.minusSeconds(1000), now.plusSeconds(100)));
@@ -237,11 +242,12 @@ class CredentialsTest {
         ManualScheduler scheduler = new ManualScheduler();
         try (GatewayClient client = builder().build()) {
             client.register(
-                    NodeDescription.of("10.0.0.7", 5000),
+                    NodeDescription.of("10.0.0.7", 5000).notLeaderEligible(),
                     new RecordingSessionListener(),
                     Duration.ofSeconds(30),
                     scheduler,
-                    new Random(1));
+                    new Random(1),
+                    NodeSession::new);
             scheduler.runNext();
             tokens.clear();
             String renewed = tokenOf(now, now.plusSeconds(3600));
@@ -272,11 +278,12 @@ class CredentialsTest {
         ManualScheduler scheduler = new ManualScheduler();
         try (GatewayClient client = builder().build()) {
             client.register(
-                    NodeDescription.of("10.0.0.7", 5000),
+                    NodeDescription.of("10.0.0.7", 5000).notLeaderEligible(),
                     new RecordingSessionListener(),
                     Duration.ofSeconds(30),
                     scheduler,
-                    new Random(1));
+                    new Random(1),
+                    NodeSession::new);
             scheduler.runNext();
             replace("token.jwt", tokenOf(now.minusSeconds(3300), now.plusSeconds(300)));
             refusesNewCalls = true;
@@ -324,11 +331,12 @@ class CredentialsTest {
         ManualScheduler scheduler = new ManualScheduler();
         try (GatewayClient client = builder().build()) {
             client.register(
-                    NodeDescription.of("10.0.0.7", 5000),
+                    NodeDescription.of("10.0.0.7", 5000).notLeaderEligible(),
                     new RecordingSessionListener(),
                     Duration.ofSeconds(30),
                     scheduler,
-                    new Random(1));
+                    new Random(1),
+                    NodeSession::new);
             scheduler.runNext();
             assertThat(gateway.openStreamCount()).isEqualTo(1);
             ca.issue("", NODE_7);
@@ -496,8 +504,7 @@ class CredentialsTest {
                 .filter(target -> target.host().equals("127.0.0.1"))
                 .findFirst()
                 .orElseThrow();
-        TlsDialer dialer =
-                TlsDialer.read(NodeCredentials.fromDirectory(directory), null, CallLimits.DEFAULT, List.of());
+        TlsDialer dialer = new TlsDialer(NodeCredentials.fromDirectory(directory), null, CallLimits.DEFAULT, List.of());
         ServerChannel server = new ServerChannel(address, dialer);
         try {
             var stub = GatewayServiceGrpc.newBlockingStub(server.channel());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
-import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,7 +13,6 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
 import io.rollcall.v1.GetLeaderRequest;
@@ -27,7 +25,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -80,21 +77,6 @@ class FreshReadsTest {
             ManagedChannel channel = plaintext.dial(backends.get(0));
             Collections.rotate(backends, -1);
             return channel;
-        }
-
-        @Override
-        public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
-            return Optional.empty();
-        }
-
-        @Override
-        public CallCredentials token() {
-            return null;
-        }
-
-        @Override
-        public List<Validity> credentials() {
-            return List.of();
         }
     }
 

@@ -2,7 +2,6 @@ package io.rollcall.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.CallOptions;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.v1.HeartbeatResponse;
 import java.util.List;
@@ -21,7 +20,7 @@ class HeartbeatStreamTest {
             new ServerChannel(Target.parse(gateway.target()), new PlaintextDialer(CallLimits.DEFAULT, List.of()));
     private final List<String> reportedCodes = new CopyOnWriteArrayList<>();
     private final HeartbeatStream stream =
-            HeartbeatStream.open(server, CallOptions.DEFAULT, (broken, cause) -> reportedCodes.add(cause.code()));
+            new HeartbeatStream(server, (broken, cause) -> reportedCodes.add(cause.code()));
 
     @AfterEach
     void close() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * token.
  */
 class LongBackoffTest {
-    private static final GatewayException REFUSAL = GatewayException.from(Status.UNAUTHENTICATED.asRuntimeException());
+    private static final GatewayException REFUSAL = GatewayException.from(Status.UNAUTHENTICATED);
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final AtomicInteger attempts = new AtomicInteger();

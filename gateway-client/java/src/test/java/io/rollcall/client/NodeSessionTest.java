@@ -42,13 +42,20 @@ class NodeSessionTest {
     }
 
     private NodeSession register() {
-        return client.register(NODE, listener, Duration.ofSeconds(30), scheduler, new Random(1));
+        return client.register(
+                NODE.notLeaderEligible(), listener, Duration.ofSeconds(30), scheduler, new Random(1), NodeSession::new);
     }
 
     /** Registers as {@link GatewayDiscovery} does. */
     private DiscoverySession joinCluster(NodeDescription description) {
         return client.register(
                 description, listener, Duration.ofSeconds(30), scheduler, new Random(2), DiscoverySession::new);
+    }
+
+    @Test
+    void b8_aRegisteredNode_isNotLeaderEligible() {
+        assertThat(client.register(NODE).registration().bootstrap()).isFalse();
+        assertThat(client.nodes().find(7).orElseThrow().leaderEligible()).isFalse();
     }
 
     @Test
@@ -606,7 +613,13 @@ class NodeSessionTest {
                 throw new IllegalStateException("listener failure");
             }
         };
-        client.register(NODE, throwingListener, Duration.ofSeconds(30), scheduler, new Random(1));
+        client.register(
+                NODE.notLeaderEligible(),
+                throwingListener,
+                Duration.ofSeconds(30),
+                scheduler,
+                new Random(1),
+                NodeSession::new);
 
         scheduler.runNext();
 
@@ -726,7 +739,13 @@ class NodeSessionTest {
                 sessions.forEach(session -> session.update(NODE.capabilities("updated")));
             }
         };
-        sessions.add(client.register(NODE, updating, Duration.ofSeconds(30), scheduler, new Random(1)));
+        sessions.add(client.register(
+                NODE.notLeaderEligible(),
+                updating,
+                Duration.ofSeconds(30),
+                scheduler,
+                new Random(1),
+                NodeSession::new));
         gateway.expire(7);
         scheduler.runNext();
 

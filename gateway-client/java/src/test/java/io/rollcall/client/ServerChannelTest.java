@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Attributes;
-import io.grpc.CallCredentials;
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
@@ -17,11 +15,9 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,21 +35,6 @@ class ServerChannelTest {
             ManagedChannel channel = new PlaintextDialer(CallLimits.DEFAULT, List.of()).dial(target);
             dialed.add(channel);
             return channel;
-        }
-
-        @Override
-        public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
-            return Optional.empty();
-        }
-
-        @Override
-        public @Nullable CallCredentials token() {
-            return null;
-        }
-
-        @Override
-        public List<Validity> credentials() {
-            return List.of();
         }
     }
 
@@ -118,7 +99,7 @@ class ServerChannelTest {
     @Test
     void stream_onAReplacedConnection_staysOpenUntilTheClientCloses() {
         CompletableFuture<GatewayException> broken = new CompletableFuture<>();
-        HeartbeatStream.open(server, CallOptions.DEFAULT, (stream, cause) -> broken.complete(cause));
+        new HeartbeatStream(server, (stream, cause) -> broken.complete(cause));
         await().until(() -> gateway.openStreamCount() == 1);
 
         missTwoDeadlines();

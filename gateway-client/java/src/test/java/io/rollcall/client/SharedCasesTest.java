@@ -41,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
@@ -82,7 +83,8 @@ class SharedCasesTest {
     }
 
     private NodeSession register(GatewayClient client, SessionListener listener) {
-        return client.register(NODE, listener, Duration.ZERO, scheduler, new Random(1));
+        return client.register(
+                NODE.notLeaderEligible(), listener, Duration.ZERO, scheduler, new Random(1), NodeSession::new);
     }
 
     @SuppressWarnings("unchecked") // The cast hides a checked exception from the compiler, as Kotlin or Lombok would.
@@ -407,7 +409,12 @@ class SharedCasesTest {
         GatewayException refusal = catchThrowableOfType(
                 GatewayException.class,
                 () -> client.register(
-                        NODE, new SessionListener() {}, Duration.ofSeconds(30), scheduler, new Random(1)));
+                        NODE.notLeaderEligible(),
+                        new SessionListener() {},
+                        Duration.ofSeconds(30),
+                        scheduler,
+                        new Random(1),
+                        NodeSession::new));
 
         assertThat(refusal == null ? "registered" : refusal.code()).isEqualTo(outcome);
         assertThat(Set.copyOf(gateway.incarnations(7))).hasSize(refusal == null ? 2 : 1);
@@ -507,7 +514,8 @@ class SharedCasesTest {
                 Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER),
                 HexFormat.of().parseHex(hex));
 
-        GatewayException refusal = GatewayException.from(Status.ABORTED.asRuntimeException(trailers));
+        GatewayException refusal = GatewayException.of(
+                Status.ABORTED.asRuntimeException(trailers), Target.parse("localhost"), Optional.empty());
 
         assertThat(refusal.code()).isEqualTo("ABORTED");
         assertThat(refusal.reason()).isEmpty();

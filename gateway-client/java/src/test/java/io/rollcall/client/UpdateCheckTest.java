@@ -44,7 +44,7 @@ class UpdateCheckTest {
 
     private List<String> report(EnrollmentState state) {
         if (!isNodePortUp) {
-            throw GatewayException.from(Status.UNAVAILABLE.asRuntimeException());
+            throw GatewayException.from(Status.UNAVAILABLE);
         }
         reports.add(state.version());
         return state.version().equals(current) ? List.of() : List.of("new:8091");
