@@ -33,7 +33,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManager;
 
 /** Calls the administration API. Every failure is an {@link AdminException}. */
 final class AdminClient {
@@ -86,9 +85,7 @@ final class AdminClient {
             // If the handshake lists the gateway's CA (RFC 8446 §4.2.4), the console presents a certificate from that
             // CA instead of console-certificate. The JDK reads this property only once, before its first handshake.
             System.getProperties().putIfAbsent("jdk.tls.client.enableCAExtension", "true");
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, new TrustManager[] {ServerTrust.trustManager(file.authorities())}, null);
-            return tls;
+            return ServerTrust.in(file.path().toString(), file.authorities()).sslContext();
         } catch (GeneralSecurityException e) {
             throw new AdminException(ExitCode.CREDENTIALS, file.path() + ": cannot use the CA: " + e.getMessage());
         }
@@ -195,18 +192,15 @@ final class AdminClient {
     }
 
     private AdminException notTheApi(int status) {
-        return new AdminException(
-                ExitCode.UNREACHABLE,
-                file.url() + " returned HTTP status " + status + " without a response of the administration API; "
-                        + checkUrl());
+        return unreachable(file.url() + " returned HTTP status " + status
+                + " without a response of the administration API; " + checkUrl());
     }
 
     private AdminException explain(HttpRequest request, ExecutionException failure) {
         if (causedBy(failure, UnresolvedAddressException.class)) {
             String remedy =
                     route.proxy().isPresent() ? "correct the proxy's URL, or add the gateway to no_proxy" : checkUrl();
-            return new AdminException(
-                    ExitCode.UNREACHABLE, "cannot resolve " + route.firstHop().host() + "; " + remedy);
+            return unreachable("cannot resolve " + route.firstHop().host() + "; " + remedy);
         }
         if (causedBy(failure, ConnectException.class) || causedBy(failure, HttpConnectTimeoutException.class)) {
             return cannotConnect("start the gateway, or " + checkUrl());
@@ -218,34 +212,32 @@ final class AdminClient {
                 .orElse("");
         if (causedBy(failure, CertificateExpiredException.class)
                 || causedBy(failure, CertificateNotYetValidException.class)) {
-            return new AdminException(
-                    ExitCode.CREDENTIALS,
-                    "the certificate of " + file.url() + " is not valid at this time (" + cause
-                            + "); check the clocks and the gateway's certificate");
+            return invalidCertificate(
+                    "is not valid at this time (" + cause + "); check the clocks and the gateway's certificate");
         }
         if (causedBy(failure, CertPathBuilderException.class) || causedBy(failure, CertPathValidatorException.class)) {
-            return new AdminException(
-                    ExitCode.CREDENTIALS,
-                    "the certificate of " + file.url() + " is not from a trusted CA; set ca in " + file.path()
-                            + " to the gateway's CA");
+            return invalidCertificate("is not from a trusted CA; set ca in " + file.path() + " to the gateway's CA");
         }
         if (causedBy(failure, CertificateException.class)) {
-            return new AdminException(
-                    ExitCode.CREDENTIALS,
-                    "the certificate of " + file.url() + " is not valid for "
-                            + request.uri().getHost() + " (" + cause + "); " + checkUrl());
+            return invalidCertificate(
+                    "is not valid for " + request.uri().getHost() + " (" + cause + "); " + checkUrl());
         }
         if (causedBy(failure, SSLHandshakeException.class)) {
-            return new AdminException(
-                    ExitCode.UNREACHABLE,
-                    "the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl());
+            return unreachable("the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl());
         }
         return cause.startsWith(TUNNEL_FAILED) ? cannotConnect(cause) : noResponse(request, cause);
     }
 
+    private AdminException invalidCertificate(String problem) {
+        return new AdminException(ExitCode.CREDENTIALS, "the certificate of " + file.url() + " " + problem);
+    }
+
+    private static AdminException unreachable(String message) {
+        return new AdminException(ExitCode.UNREACHABLE, message);
+    }
+
     private AdminException cannotConnect(String detail) {
-        return new AdminException(
-                ExitCode.UNREACHABLE, "cannot connect to " + file.url() + route.via() + "; " + detail);
+        return unreachable("cannot connect to " + file.url() + route.via() + "; " + detail);
     }
 
     private AdminException noResponse(HttpRequest request, String cause) {

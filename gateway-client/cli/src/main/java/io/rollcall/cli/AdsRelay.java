@@ -146,10 +146,61 @@ final class AdsRelay implements AutoCloseable {
         ClientCall<byte[], byte[]> gateway = channel.newCall(STREAM, CallOptions.DEFAULT);
         FlowControl requests = new FlowControl(gateway::isReady, () -> client.request(1));
         FlowControl responses = new FlowControl(client::isReady, () -> gateway.request(1));
-        gateway.start(new ResponseForwarder(client, requests, responses, listener), new Metadata());
+        ClientCall.Listener<byte[]> responseForwarder = new ClientCall.Listener<>() {
+            private boolean hasResponded;
+
+            @Override
+            public void onHeaders(Metadata headers) {
+                client.sendHeaders(new Metadata());
+            }
+
+            @Override
+            public void onMessage(byte[] response) {
+                hasResponded = true;
+                listener.onResponse();
+                client.sendMessage(response);
+                responses.onForwarded();
+            }
+
+            /** Also forwards the trailers, which can specify how long the client should wait before retrying. */
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                if (!hasResponded && !status.isOk() && !client.isCancelled()) {
+                    listener.onFailure(String.valueOf(status.getDescription()));
+                }
+                client.close(status, trailers);
+            }
+
+            @Override
+            public void onReady() {
+                requests.requestIfReady();
+            }
+        };
+        gateway.start(responseForwarder, new Metadata());
         client.request(1);
         gateway.request(1);
-        return new RequestForwarder(gateway, requests, responses);
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(byte[] request) {
+                gateway.sendMessage(request);
+                requests.onForwarded();
+            }
+
+            @Override
+            public void onHalfClose() {
+                gateway.halfClose();
+            }
+
+            @Override
+            public void onCancel() {
+                gateway.cancel("the client canceled the stream", null);
+            }
+
+            @Override
+            public void onReady() {
+                responses.requestIfReady();
+            }
+        };
     }
 
     /**
@@ -178,85 +229,6 @@ final class AdsRelay implements AutoCloseable {
             if (isReceiverReady.getAsBoolean() && isRequestPending.compareAndSet(true, false)) {
                 requestNext.run();
             }
-        }
-    }
-
-    private static final class RequestForwarder extends ServerCall.Listener<byte[]> {
-        private final ClientCall<byte[], byte[]> gateway;
-        private final FlowControl requests;
-        private final FlowControl responses;
-
-        RequestForwarder(ClientCall<byte[], byte[]> gateway, FlowControl requests, FlowControl responses) {
-            this.gateway = gateway;
-            this.requests = requests;
-            this.responses = responses;
-        }
-
-        @Override
-        public void onMessage(byte[] request) {
-            gateway.sendMessage(request);
-            requests.onForwarded();
-        }
-
-        @Override
-        public void onHalfClose() {
-            gateway.halfClose();
-        }
-
-        @Override
-        public void onCancel() {
-            gateway.cancel("the client canceled the stream", null);
-        }
-
-        @Override
-        public void onReady() {
-            responses.requestIfReady();
-        }
-    }
-
-    private static final class ResponseForwarder extends ClientCall.Listener<byte[]> {
-        private final ServerCall<byte[], byte[]> client;
-        private final FlowControl requests;
-        private final FlowControl responses;
-        private final Listener listener;
-        private boolean hasResponded;
-
-        ResponseForwarder(
-                ServerCall<byte[], byte[]> client, FlowControl requests, FlowControl responses, Listener listener) {
-            this.client = client;
-            this.requests = requests;
-            this.responses = responses;
-            this.listener = listener;
-        }
-
-        @Override
-        public void onHeaders(Metadata headers) {
-            client.sendHeaders(new Metadata());
-        }
-
-        @Override
-        public void onMessage(byte[] response) {
-            hasResponded = true;
-            listener.onResponse();
-            client.sendMessage(response);
-            responses.onForwarded();
-        }
-
-        /**
-         * Closes the client's stream with the gateway's status. The gateway's trailers are forwarded as well, because
-         * the trailers can specify how long the client should wait before retrying.
-         */
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            if (!hasResponded && !status.isOk() && !client.isCancelled()) {
-                listener.onFailure(String.valueOf(status.getDescription()));
-            }
-            client.close(status, trailers);
-        }
-
-        @Override
-        public void onReady() {
-            requests.requestIfReady();
         }
     }
 

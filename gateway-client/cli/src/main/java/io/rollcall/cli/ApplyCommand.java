@@ -34,10 +34,7 @@ final class ApplyCommand extends AdminCommand {
 
     @Override
     public Integer call() throws Exception {
-        if (isWatching) {
-            return StopSignal.run(this::watch);
-        }
-        return super.call();
+        return isWatching ? StopSignal.run(this::watch) : super.call();
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Health;
@@ -10,7 +9,6 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
-import io.rollcall.net.BadAddressException;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
 import io.rollcall.pem.Pem;
@@ -31,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,17 +51,9 @@ final class Diagnostics implements AutoCloseable {
 
     /** @param client a client that connects only to {@code target}. Closing this object closes the client. */
     Diagnostics(String target, NodeCredentials files, GatewayClient client) {
-        try {
-            this.route = Route.to(HostPort.parse(target, 8090));
-        } catch (BadAddressException e) {
-            throw new IllegalArgumentException("target: " + e.getMessage(), e);
-        }
+        this.route = Route.to(HostPort.parse(target, 8090));
         this.files = files;
         this.client = client;
-    }
-
-    interface Step {
-        Finding check();
     }
 
     /** The result of a check. */
@@ -82,8 +73,8 @@ final class Diagnostics implements AutoCloseable {
     }
 
     /** @param isEnrolled whether the certificate is renewed automatically, so that its short lifetime is no problem */
-    List<Step> steps(boolean shouldRegister, boolean isEnrolled) {
-        List<Step> steps = new ArrayList<>(List.of(
+    List<Supplier<Finding>> steps(boolean shouldRegister, boolean isEnrolled) {
+        List<Supplier<Finding>> steps = new ArrayList<>(List.of(
                 this::files,
                 () -> certificate(isEnrolled),
                 this::token,
@@ -120,16 +111,15 @@ final class Diagnostics implements AutoCloseable {
         } catch (IOException | PemException e) {
             return Finding.failure("certificate", "cannot read " + file + ": " + e.getMessage());
         }
+        Instant notBefore = certificate.getNotBefore().toInstant();
         Instant expiresAt = certificate.getNotAfter().toInstant();
         if (now.isAfter(expiresAt)) {
             return Finding.failure(
                     "certificate", file + " expired at " + expiresAt + "; replace it with a new certificate");
         }
-        if (now.isBefore(certificate.getNotBefore().toInstant())) {
+        if (now.isBefore(notBefore)) {
             return Finding.failure(
-                    "certificate",
-                    file + " is not valid until " + certificate.getNotBefore().toInstant()
-                            + "; check this machine's clock");
+                    "certificate", file + " is not valid until " + notBefore + "; check this machine's clock");
         }
         Duration remaining = Duration.between(now, expiresAt);
         return !isEnrolled && remaining.compareTo(EXPIRY_WARNING) < 0
@@ -143,8 +133,7 @@ final class Diagnostics implements AutoCloseable {
         try {
             String[] parts =
                     Files.readString(file, StandardCharsets.US_ASCII).strip().split("\\.", -1);
-            claims =
-                    JsonMapper.builder().build().readTree(Base64.getUrlDecoder().decode(parts[1]));
+            claims = Json.parse(Base64.getUrlDecoder().decode(parts[1]));
         } catch (JacksonException | IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             return Finding.failure("token", file + " does not contain a JWT (expected: three parts separated by dots)");
         } catch (IOException e) {
@@ -163,12 +152,10 @@ final class Diagnostics implements AutoCloseable {
     private Finding dns() {
         HostPort target = route.firstHop();
         try {
-            return Finding.ok(
-                    "DNS",
-                    target.host() + " resolves to "
-                            + Stream.of(InetAddress.getAllByName(target.host()))
-                                    .map(InetAddress::getHostAddress)
-                                    .collect(Collectors.joining(", ")));
+            String addresses = Stream.of(InetAddress.getAllByName(target.host()))
+                    .map(InetAddress::getHostAddress)
+                    .collect(Collectors.joining(", "));
+            return Finding.ok("DNS", target.host() + " resolves to " + addresses);
         } catch (UnknownHostException e) {
             return Finding.failure(
                     "DNS", target.host() + " cannot be resolved; check the host name and this machine's DNS settings");

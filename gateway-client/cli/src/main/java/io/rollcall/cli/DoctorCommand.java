@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -60,8 +61,8 @@ final class DoctorCommand extends GatewayCommand {
             return print(target, Finding.failure("files", String.valueOf(e.getMessage())));
         }
         try (diagnostics) {
-            for (Diagnostics.Step step : diagnostics.steps(shouldRegister, isEnrolled)) {
-                if (!print(target, step.check())) {
+            for (Supplier<Finding> step : diagnostics.steps(shouldRegister, isEnrolled)) {
+                if (!print(target, step.get())) {
                     return false; // Each step depends on the steps before it.
                 }
             }

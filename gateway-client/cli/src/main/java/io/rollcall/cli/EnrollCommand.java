@@ -127,17 +127,15 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     private void report(EnrollmentResult result) {
         EnrollmentState state = result.state();
+        Optional<EnrollmentException> outage = result.outage();
         if (!shouldKeep && !state.isValidAt(Instant.now())) {
-            throw result.outage().isPresent()
-                    ? result.outage().get()
+            throw outage.isPresent()
+                    ? outage.get()
                     : new IllegalStateException(
                             "the credentials have expired, and this user cannot write to " + directory);
         }
-        if (result.outage().isPresent()) {
-            printFailure(
-                    "unverified",
-                    "unverified " + state.identity() + " in " + directory,
-                    result.outage().get());
+        if (outage.isPresent()) {
+            printFailure("unverified", "unverified " + state.identity() + " in " + directory, outage.get());
         } else if (result.isNew()) {
             printState("enrolled", "enrolled", state);
         } else {

@@ -5,8 +5,8 @@ import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
+import io.rollcall.net.HostPort;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats the gateway's responses as JSON objects and as text. */
 final class Formats {
-    private static final long MINUTE = 60;
-    private static final long HOUR = 60 * MINUTE;
-    private static final long DAY = 24 * HOUR;
 
     private Formats() {}
 
@@ -67,7 +64,7 @@ final class Formats {
 
     /** Returns the node's host and port, such as {@code 10.0.0.7:5000} or {@code [fd00::7]:5000}. */
     static String address(Node node) {
-        return (node.host().contains(":") ? "[" + node.host() + "]" : node.host()) + ":" + node.port();
+        return HostPort.text(node.host(), node.port());
     }
 
     static Map<String, Object> leadership(Leadership leadership) {
@@ -114,20 +111,15 @@ final class Formats {
         return "the gateway has lost contact with etcd, and its state is " + duration(age) + " old";
     }
 
-    /** Formats the time elapsed since {@code then} in the largest whole unit, such as "3 min ago". */
-    static String ago(Instant then, Instant now) {
-        return duration(Duration.between(then, now)) + " ago";
-    }
-
+    /** Formats a duration in the largest whole unit, such as "3 min". */
     static String duration(Duration time) {
-        long seconds = Math.max(0, time.toSeconds());
-        if (seconds < MINUTE) {
-            return seconds + " s";
+        if (time.toMinutes() < 1) {
+            return Math.max(0, time.toSeconds()) + " s";
         }
-        if (seconds < HOUR) {
-            return seconds / MINUTE + " min";
+        if (time.toHours() < 1) {
+            return time.toMinutes() + " min";
         }
-        return seconds < DAY ? seconds / HOUR + " h" : seconds / DAY + " d";
+        return time.toDays() < 1 ? time.toHours() + " h" : time.toDays() + " d";
     }
 
     /** Returns "node 3", or {@code none} if there is no node. */

@@ -68,9 +68,8 @@ final class GatewayOptions {
     private int timeout;
 
     List<String> targets() {
-        List<String> specified = targets;
-        return specified != null
-                ? specified
+        return targets != null
+                ? targets
                 : enrollment()
                         .flatMap(Enrollment::state)
                         .map(EnrollmentState::targets)
@@ -114,13 +113,12 @@ final class GatewayOptions {
         if (specified != null) {
             return specified;
         }
-        Path directory = credentials;
-        if (directory == null) {
+        if (credentials == null) {
             throw new IllegalArgumentException(
                     "missing credentials of a node, operator or reader; pass --credentials DIR or " + option
                             + " FILE, or set ROLLCALL_CREDENTIALS");
         }
-        return inDirectory.apply(NodeCredentials.fromDirectory(directory));
+        return inDirectory.apply(NodeCredentials.fromDirectory(credentials));
     }
 
     /** Loads the credentials and returns a client, which connects on its first call. */

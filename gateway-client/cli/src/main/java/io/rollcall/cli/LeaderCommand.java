@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Leadership;
+import io.rollcall.net.HostPort;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -45,11 +46,8 @@ final class LeaderCommand extends ClusterCommand {
 
     /** Uses the field names of {@link Formats#node}, so that a script works with both kinds of credentials. */
     private static Map<String, Object> node(JsonNode leader) {
-        String address = text(leader, "address");
-        int colon = address.lastIndexOf(':');
-        String host = address.substring(0, colon).replace("[", "").replace("]", "");
-        return Map.of(
-                "node", leader.path("node_id"), "host", host, "port", Integer.valueOf(address.substring(colon + 1)));
+        HostPort address = HostPort.parse(text(leader, "address"), 1);
+        return Map.of("node", leader.path("node_id"), "host", address.host(), "port", address.port());
     }
 
     private void print(Map<String, ?> json, Optional<String> leader, long term) {

@@ -95,11 +95,8 @@ final class NamespaceCommand {
         @Override
         void run(AdminClient api) {
             JsonNode details = api.get(path());
-            if (details.hasNonNull("enrollment") && !output.isJson()) {
-                ManagedNamespaceFormat.print(output, details.path("enrollment"));
-            } else {
-                ManagedNamespaceFormat.print(output, details);
-            }
+            boolean showsEnrollment = details.hasNonNull("enrollment") && !output.isJson();
+            ManagedNamespaceFormat.print(output, showsEnrollment ? details.path("enrollment") : details);
         }
     }
 

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,9 +119,7 @@ final class NamespaceOptions {
         try {
             StringBuilder pem = new StringBuilder();
             for (X509Certificate certificate : Pem.certificates(Files.readAllBytes(Path.of(file)))) {
-                pem.append("-----BEGIN CERTIFICATE-----\n")
-                        .append(Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded()))
-                        .append("\n-----END CERTIFICATE-----\n");
+                pem.append(Pem.format("CERTIFICATE", certificate.getEncoded()));
             }
             return pem.toString();
         } catch (IOException e) {

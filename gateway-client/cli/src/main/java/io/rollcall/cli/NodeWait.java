@@ -37,9 +37,9 @@ record NodeWait(String reason, String text) {
         }
         int holder = bootstrap.confirmed() ? -1 : bootstrap.nodeId().orElse(-1);
         boolean isHolderJoining = view.find(holder).filter(Node::joining).isPresent();
-        NodeWait forCluster = bootstrap.confirmed()
-                ? forMembers(view)
-                : forBootstrap(isHolderJoining ? "bootstrap node " + holder : "the bootstrap");
+        String awaited = isHolderJoining ? "bootstrap node " + holder : "the bootstrap";
+        NodeWait forCluster =
+                bootstrap.confirmed() ? forMembers(view) : new NodeWait("bootstrap_pending", "waiting for " + awaited);
         for (Node node : nodes) {
             Optional<String> stopped = SupervisorStatus.of(node.metadata()).describeWait();
             if (stopped.isPresent() && node.status() == NodeStatus.ACTIVE && (node.joining() || node.unready())) {
@@ -59,10 +59,6 @@ record NodeWait(String reason, String text) {
             }
         }
         return waits;
-    }
-
-    private static NodeWait forBootstrap(String subject) {
-        return new NodeWait("bootstrap_pending", "waiting for " + subject);
     }
 
     private static NodeWait forMembers(ClusterView view) {

@@ -54,11 +54,10 @@ final class NodesCommand extends GatewayCommand {
 
     @Override
     public Integer call() {
-        String template = format;
-        if (template != null && output.isJson()) {
+        if (format != null && output.isJson()) {
             throw new IllegalArgumentException("--format and --json are mutually exclusive");
         }
-        NodeFormat nodeFormat = template == null ? null : new NodeFormat(template);
+        NodeFormat nodeFormat = format == null ? null : new NodeFormat(format);
         try (GatewayClient client = gateway.open()) {
             NodeList list = client.nodes();
             if (nodeFormat == null) {
@@ -141,7 +140,7 @@ final class NodesCommand extends GatewayCommand {
                 node.id() == leader ? "leader" : String.join(",", Formats.roles(node)),
                 Formats.status(node),
                 Formats.address(node),
-                Formats.ago(node.lastSeen(), now),
+                Formats.duration(Duration.between(node.lastSeen(), now)) + " ago",
                 String.join(",", node.capabilities()),
                 wait == null ? "" : wait.text());
     }

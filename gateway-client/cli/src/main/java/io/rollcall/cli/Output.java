@@ -68,6 +68,10 @@ final class Output {
         }
     }
 
+    void event(String name, String message) {
+        print(Map.of("event", name, "message", message), message);
+    }
+
     /** Prints an explanation to standard error, so that scripts can capture only the result. Omitted with JSON. */
     void note(String text) {
         if (!isJson) {

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
             "Waits for an unavailable gateway, and for a wrong clock to be corrected."
         },
         footer = "  rollcall register --credentials alpha/node-1 --ip 10.0.0.7 --port 5000")
-final class RegisterCommand extends GatewayCommand {
+final class RegisterCommand extends GatewayCommand implements SessionListener {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     @Option(names = "--gateway-host", paramLabel = "HOST", description = "Gateway host. Overrides --target.")
@@ -74,113 +74,97 @@ final class RegisterCommand extends GatewayCommand {
     @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
+    private final CountDownLatch shutdown = new CountDownLatch(1);
+    private volatile boolean isTerminated;
+
     @Override
     public Integer call() throws Exception {
         return StopSignal.run(this::run);
     }
 
     private int run() throws InterruptedException {
-        String gatewayHost = host;
-        CountDownLatch shutdown = new CountDownLatch(1);
         output.onWriteError(shutdown::countDown);
-        try (GatewayClient client =
-                gatewayHost == null ? gateway.open() : gateway.open(List.of(HostPort.text(gatewayHost, port)))) {
-            Integer expected = nodeId;
-            if (expected != null && !client.nodeId().equals(OptionalInt.of(expected))) {
-                throw new IllegalArgumentException("--node-id is " + expected + ", but the certificate "
+        try (GatewayClient client = host == null ? gateway.open() : gateway.open(List.of(HostPort.text(host, port)))) {
+            if (nodeId != null && !client.nodeId().equals(OptionalInt.of(nodeId))) {
+                throw new IllegalArgumentException("--node-id is " + nodeId + ", but the certificate "
                         + gateway.files().certificate() + " belongs to "
                         + Formats.nodeOr(client.nodeId(), "an operator or a reader"));
             }
-            EventPrinter printer = new EventPrinter(shutdown);
-            register(client, printer);
+            register(client);
             if (!output.isJson()) {
                 output.line("staying registered; press Ctrl-C to leave");
             }
             shutdown.await();
-            return printer.isTerminated ? ExitCode.REFUSED : ExitCode.OK;
+            return isTerminated ? ExitCode.REFUSED : ExitCode.OK;
         }
     }
 
     /** Retries without a limit, because the command may start before the network, the clock or the gateway is ready. */
-    private void register(GatewayClient client, EventPrinter printer) throws InterruptedException {
+    private void register(GatewayClient client) throws InterruptedException {
         while (true) {
             try {
                 NodeDescription node = NodeDescription.of(address == null ? client.localAddress() : address, nodePort)
                         .capabilities(capabilities.toArray(String[]::new))
                         .metadata(metadata);
-                client.register(node, printer, gateway.timeout());
+                client.register(node, this, gateway.timeout());
                 return;
             } catch (GatewayException e) {
                 if (!e.isTransient() || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                printer.outage(e);
-                if (printer.shutdown.await(e.retryAfter().orElse(RETRY_DELAY).toMillis(), TimeUnit.MILLISECONDS)) {
+                outage(e);
+                if (shutdown.await(e.retryAfter().orElse(RETRY_DELAY).toMillis(), TimeUnit.MILLISECONDS)) {
                     throw e;
                 }
             }
         }
     }
 
-    /** Prints session events, and stops the command when the session ends. */
-    private final class EventPrinter implements SessionListener {
-        private final CountDownLatch shutdown;
-        private volatile boolean isTerminated;
+    @Override
+    public void registered(Registration registration) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("event", "registered");
+        json.put("node", registration.nodeId());
+        json.put("leader", registration.leader().map(Node::id).orElse(null));
+        json.put("members", registration.members().stream().map(Node::id).toList());
+        json.put("term", registration.term());
+        json.putAll(Formats.revision(registration.revision()));
+        output.print(json, "node " + registration.nodeId() + " registered in epoch " + registration.epoch());
+    }
 
-        EventPrinter(CountDownLatch shutdown) {
-            this.shutdown = shutdown;
-        }
+    @Override
+    public void credentialsExpireSoon(Path file, Instant expiresAt) {
+        output.event(
+                "credentials_expire_soon",
+                file + " expires at " + expiresAt
+                        + (gateway.enrollment().isPresent()
+                                ? ", and has not been renewed; to find out why, run 'rollcall doctor' with the same credentials"
+                                : "; renew it"));
+    }
 
-        @Override
-        public void registered(Registration registration) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("event", "registered");
-            json.put("node", registration.nodeId());
-            json.put("leader", registration.leader().map(Node::id).orElse(null));
-            json.put("members", registration.members().stream().map(Node::id).toList());
-            json.put("term", registration.term());
-            json.putAll(Formats.revision(registration.revision()));
-            output.print(json, "node " + registration.nodeId() + " registered in epoch " + registration.epoch());
-        }
+    @Override
+    public void outage(GatewayException cause) {
+        output.event("outage", Formats.outage(cause));
+    }
 
-        @Override
-        public void credentialsExpireSoon(Path file, Instant expiresAt) {
-            printEvent(
-                    "credentials_expire_soon",
-                    file + " expires at " + expiresAt
-                            + (gateway.enrollment().isPresent()
-                                    ? ", and has not been renewed; to find out why, run 'rollcall doctor' with the same credentials"
-                                    : "; renew it"));
-        }
+    @Override
+    public void recovered() {
+        output.event("recovered", "reconnected to the gateway");
+    }
 
-        @Override
-        public void outage(GatewayException cause) {
-            printEvent("outage", Formats.outage(cause));
-        }
+    @Override
+    public void replaced() {
+        terminate("replaced", "another process registered as this node");
+    }
 
-        @Override
-        public void recovered() {
-            printEvent("recovered", "reconnected to the gateway");
-        }
+    @Override
+    public void removed() {
+        terminate("removed", "this node was removed");
+    }
 
-        @Override
-        public void replaced() {
-            terminate("replaced", "another process registered as this node");
-        }
-
-        @Override
-        public void removed() {
-            terminate("removed", "this node was removed");
-        }
-
-        private void terminate(String event, String text) {
-            printEvent(event, text);
-            isTerminated = true;
-            shutdown.countDown();
-        }
-
-        private void printEvent(String event, String text) {
-            output.print(Map.of("event", event, "message", text), text);
-        }
+    private void terminate(String event, String text) {
+        output.event(event, text);
+        isTerminated = true;
+        shutdown.countDown();
     }
 }

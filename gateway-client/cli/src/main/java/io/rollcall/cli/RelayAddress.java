@@ -29,9 +29,8 @@ final class RelayAddress {
 
     /** Returns the address as a gRPC target. */
     String uri() {
-        Path file = socket;
-        return file == null
+        return socket == null
                 ? LOOPBACK + ":" + port
-                : "unix://" + file.toAbsolutePath().normalize();
+                : "unix://" + socket.toAbsolutePath().normalize();
     }
 }

@@ -28,9 +28,8 @@ final class ReportLeaderCommand extends GatewayCommand {
     @Override
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
-            Long electionTerm = term;
-            LeaderReport report = client.reportLeader(
-                    leader, electionTerm == null ? OptionalLong.empty() : OptionalLong.of(electionTerm));
+            LeaderReport report =
+                    client.reportLeader(leader, term == null ? OptionalLong.empty() : OptionalLong.of(term));
             output.print(json(report), text(report));
             return report.accepted() ? ExitCode.OK : ExitCode.REFUSED;
         }

@@ -29,11 +29,19 @@ import picocli.CommandLine.Option;
             "Fails if the gateway refuses to start the watch."
         },
         footer = "  rollcall watch --json")
-final class WatchCommand extends GatewayCommand {
+final class WatchCommand extends GatewayCommand implements WatchListener {
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     @Option(names = "--count", paramLabel = "N", description = "Exits after N changes. Default: unlimited.")
     private int count = Integer.MAX_VALUE;
+
+    private final CountDownLatch shutdown = new CountDownLatch(1);
+    private volatile @Nullable GatewayException refusal;
+
+    // Only the watch's thread uses these fields.
+    private boolean hasStarted;
+    private int changeCount;
+    private Map<Integer, NodeWait> waits = Map.of();
 
     @Override
     public Integer call() throws Exception {
@@ -41,13 +49,10 @@ final class WatchCommand extends GatewayCommand {
     }
 
     private int run() throws InterruptedException {
-        CountDownLatch shutdown = new CountDownLatch(1);
         output.onWriteError(shutdown::countDown);
         try (GatewayClient client = gateway.open()) {
-            EventPrinter printer = new EventPrinter(shutdown);
-            client.watch(printer);
+            client.watch(this);
             shutdown.await();
-            GatewayException refusal = printer.refusal;
             if (refusal != null) {
                 throw refusal;
             }
@@ -55,129 +60,111 @@ final class WatchCommand extends GatewayCommand {
         return ExitCode.OK;
     }
 
-    /**
-     * Prints watch events, and stops the command after {@code --count} changes. The client library calls this listener
-     * on its event delivery thread.
-     */
-    private final class EventPrinter implements WatchListener {
-        private final CountDownLatch shutdown;
-        private volatile @Nullable GatewayException refusal;
-        private boolean hasStarted;
-        private int changeCount;
-        private Map<Integer, NodeWait> waits = Map.of();
-
-        EventPrinter(CountDownLatch shutdown) {
-            this.shutdown = shutdown;
+    @Override
+    public void snapshot(ClusterView view) {
+        hasStarted = true;
+        view.nodes().values().forEach(this::printNode);
+        view.leaderNode().ifPresent(node -> printLeader(view.leader()));
+        waits = Map.of();
+        printWaits(view);
+        Revision revision = view.revision();
+        Map<String, Object> json = event("snapshot");
+        json.putAll(Formats.revision(revision));
+        print(json, view.nodes().size() + " nodes at revision " + revision.number() + ", epoch " + revision.epoch());
+        if (changeCount >= count) {
+            shutdown.countDown();
         }
+    }
 
-        @Override
-        public void snapshot(ClusterView view) {
-            hasStarted = true;
-            view.nodes().values().forEach(this::printNode);
-            view.leaderNode().ifPresent(node -> printLeader(view.leader()));
-            waits = Map.of();
+    @Override
+    public void changed(List<ClusterChange> changed, ClusterView view) {
+        for (ClusterChange change : changed) {
+            if (changeCount < count) {
+                changeCount++;
+                print(change);
+            }
+        }
+        if (changeCount >= count) {
+            shutdown.countDown();
+        } else {
             printWaits(view);
-            Revision revision = view.revision();
-            Map<String, Object> json = event("snapshot");
-            json.putAll(Formats.revision(revision));
-            print(
-                    json,
-                    view.nodes().size() + " nodes at revision " + revision.number() + ", epoch " + revision.epoch());
-            if (changeCount >= count) {
-                shutdown.countDown();
+        }
+    }
+
+    /** Prints the waits that are new. A node's wait also depends on the other nodes and on the bootstrap state. */
+    private void printWaits(ClusterView view) {
+        Map<Integer, NodeWait> before = waits;
+        waits = NodeWait.of(view);
+        waits.forEach((node, wait) -> {
+            if (!wait.equals(before.get(node))) {
+                Map<String, Object> json = event("waiting");
+                json.put("node", node);
+                json.put("waiting", wait.reason());
+                print(json, "node " + node + ": " + wait.text());
             }
-        }
+        });
+    }
 
-        @Override
-        public void changed(List<ClusterChange> changed, ClusterView view) {
-            for (ClusterChange change : changed) {
-                if (changeCount < count) {
-                    changeCount++;
-                    print(change);
-                }
-            }
-            if (changeCount >= count) {
-                shutdown.countDown();
-            } else {
-                printWaits(view);
-            }
+    private void print(ClusterChange change) {
+        if (change instanceof ClusterChange.NodeChanged it) {
+            printNode(it.node());
+        } else if (change instanceof ClusterChange.NodeRemoved it) {
+            Map<String, Object> json = event("removed");
+            json.put("node", it.nodeId());
+            print(json, "node " + it.nodeId() + " removed");
+        } else if (change instanceof ClusterChange.LeaderChanged it) {
+            printLeader(it.leader());
+        } else if (change instanceof ClusterChange.BootstrapChanged it) {
+            Map<String, Object> json = event("bootstrap");
+            json.put("epoch", it.bootstrap().epoch());
+            json.put("node", Formats.idOrNull(it.bootstrap().nodeId()));
+            json.put("confirmed", it.bootstrap().confirmed());
+            print(json, bootstrapText(it.bootstrap()));
         }
+    }
 
-        /** Prints the waits that are new. A node's wait also depends on the other nodes and on the bootstrap state. */
-        private void printWaits(ClusterView view) {
-            Map<Integer, NodeWait> before = waits;
-            waits = NodeWait.of(view);
-            waits.forEach((node, wait) -> {
-                if (!wait.equals(before.get(node))) {
-                    Map<String, Object> json = event("waiting");
-                    json.put("node", node);
-                    json.put("waiting", wait.reason());
-                    print(json, "node " + node + ": " + wait.text());
-                }
-            });
-        }
+    private void printNode(Node node) {
+        Map<String, Object> json = event("node");
+        json.put("node", Formats.node(node));
+        print(json, nodeText(node));
+    }
 
-        private void print(ClusterChange change) {
-            if (change instanceof ClusterChange.NodeChanged it) {
-                printNode(it.node());
-            } else if (change instanceof ClusterChange.NodeRemoved it) {
-                Map<String, Object> json = event("removed");
-                json.put("node", it.nodeId());
-                print(json, "node " + it.nodeId() + " removed");
-            } else if (change instanceof ClusterChange.LeaderChanged it) {
-                printLeader(it.leader());
-            } else if (change instanceof ClusterChange.BootstrapChanged it) {
-                Map<String, Object> json = event("bootstrap");
-                json.put("epoch", it.bootstrap().epoch());
-                json.put("node", Formats.idOrNull(it.bootstrap().nodeId()));
-                json.put("confirmed", it.bootstrap().confirmed());
-                print(json, bootstrapText(it.bootstrap()));
-            }
-        }
+    private void printLeader(ClusterChange.Leader leader) {
+        Map<String, Object> json = event("leader");
+        json.put("leader", Formats.idOrNull(leader.nodeId()));
+        json.put("term", leader.term());
+        leader.conflict().ifPresent(conflict -> json.put("conflict", Formats.conflict(conflict)));
+        print(json, leaderText(leader));
+    }
 
-        private void printNode(Node node) {
-            Map<String, Object> json = event("node");
-            json.put("node", Formats.node(node));
-            print(json, nodeText(node));
-        }
+    @Override
+    public void stalenessChanged(Duration age) {
+        output.warnIfStale(age);
+        Map<String, Object> json = event(age.isZero() ? "current" : "stale");
+        json.putAll(Formats.age(age));
+        print(json, age.isZero() ? "the state is current again" : "the state is stale");
+    }
 
-        private void printLeader(ClusterChange.Leader leader) {
-            Map<String, Object> json = event("leader");
-            json.put("leader", Formats.idOrNull(leader.nodeId()));
-            json.put("term", leader.term());
-            leader.conflict().ifPresent(conflict -> json.put("conflict", Formats.conflict(conflict)));
-            print(json, leaderText(leader));
+    @Override
+    public void outage(GatewayException cause) {
+        // A later refusal is retried, because credentials that have worked are usually about to be renewed.
+        if (!hasStarted && !cause.isTransient()) {
+            refusal = cause;
+            shutdown.countDown();
+            return;
         }
+        Map<String, Object> json = event("outage");
+        json.put("cause", String.valueOf(cause.getMessage()));
+        print(json, Formats.outage(cause));
+    }
 
-        @Override
-        public void stalenessChanged(Duration age) {
-            output.warnIfStale(age);
-            Map<String, Object> json = event(age.isZero() ? "current" : "stale");
-            json.putAll(Formats.age(age));
-            print(json, age.isZero() ? "the state is current again" : "the state is stale");
-        }
+    @Override
+    public void recovered() {
+        print(event("recovered"), "reconnected to the gateway");
+    }
 
-        @Override
-        public void outage(GatewayException cause) {
-            // A later refusal is retried, because credentials that have worked are usually about to be renewed.
-            if (!hasStarted && !cause.isTransient()) {
-                refusal = cause;
-                shutdown.countDown();
-                return;
-            }
-            Map<String, Object> json = event("outage");
-            json.put("cause", String.valueOf(cause.getMessage()));
-            print(json, Formats.outage(cause));
-        }
-
-        @Override
-        public void recovered() {
-            print(event("recovered"), "reconnected to the gateway");
-        }
-
-        private void print(Map<String, Object> json, String text) {
-            output.print(json, TIME_FORMAT.format(LocalTime.now(ZoneId.systemDefault())) + "  " + text);
-        }
+    private void print(Map<String, Object> json, String text) {
+        output.print(json, TIME_FORMAT.format(LocalTime.now(ZoneId.systemDefault())) + "  " + text);
     }
 
     private static Map<String, Object> event(String name) {

@@ -1,13 +1,11 @@
 package io.rollcall.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.client.NodeCredentials;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -38,46 +36,36 @@ final class XdsBootstrapCommand implements Callable<Integer> {
     private CommandSpec command = CommandSpec.create();
 
     @Override
-    public Integer call() throws JsonProcessingException {
-        RelayAddress relayAddress = relay;
-        List<Map<String, Object>> servers = new ArrayList<>();
-        if (relayAddress == null) {
-            Map<String, Object> credentials = Map.of("type", "rollcall", "config", files());
-            gateway.targets().forEach(target -> servers.add(server(target, credentials)));
-        } else {
-            servers.add(server(relayAddress.uri(), Map.of("type", "insecure")));
+    public Integer call() {
+        ObjectNode bootstrap = JsonNodeFactory.instance.objectNode();
+        ArrayNode servers = bootstrap.putArray("xds_servers");
+        for (String uri : relay == null ? gateway.targets() : List.of(relay.uri())) {
+            ObjectNode server = servers.addObject().put("server_uri", uri);
+            server.putArray("channel_creds").add(credentials());
+            server.putArray("server_features").add("xds_v3");
         }
-        Map<String, Object> node = new LinkedHashMap<>();
-        // The ID is a placeholder. The gateway identifies a client by its certificate, not by this field.
-        node.put("id", "rollcall");
-        node.put("locality", Map.of()); // grpc-js requires this field.
-        Map<String, Object> bootstrap = new LinkedHashMap<>();
-        bootstrap.put("xds_servers", servers);
-        bootstrap.put("node", node);
+        // The ID is a placeholder, because the gateway identifies a client by its certificate.
+        // grpc-js requires the locality.
+        bootstrap.putObject("node").put("id", "rollcall").putObject("locality");
         var out = command.commandLine().getOut();
-        out.println(
-                JsonMapper.builder().build().writerWithDefaultPrettyPrinter().writeValueAsString(bootstrap));
+        out.println(bootstrap.toPrettyString());
         out.flush();
         return ExitCode.OK;
     }
 
-    private static Map<String, Object> server(String uri, Map<String, Object> credentials) {
-        Map<String, Object> server = new LinkedHashMap<>();
-        server.put("server_uri", uri);
-        server.put("channel_creds", List.of(credentials));
-        server.put("server_features", List.of("xds_v3"));
-        return server;
-    }
-
-    private Map<String, String> files() {
+    private ObjectNode credentials() {
+        ObjectNode credentials = JsonNodeFactory.instance.objectNode();
+        if (relay != null) {
+            return credentials.put("type", "insecure");
+        }
         NodeCredentials files = gateway.files();
-        Map<String, String> config = new LinkedHashMap<>();
+        ObjectNode config = credentials.put("type", "rollcall").putObject("config");
         config.put("certificate_file", absolute(files.certificate()));
         config.put("private_key_file", absolute(files.key()));
         config.put("ca_certificate_file", absolute(files.caCertificates()));
         config.put("jwt_token_file", absolute(files.token()));
         gateway.serverName().ifPresent(name -> config.put("server_name", name));
-        return config;
+        return credentials;
     }
 
     private static String absolute(Path file) {

@@ -4,7 +4,6 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.ArgGroup;
@@ -43,7 +42,7 @@ final class XdsRelayCommand extends GatewayCommand implements AdsRelay.Listener 
         try (GatewayClient client = gateway.open();
                 AdsRelay relay = listen(client)) {
             String listenAddress = address.port == null ? address.uri() : RelayAddress.LOOPBACK + ":" + relay.port();
-            printEvent("listening", "xDS relay listening on " + listenAddress + "; press Ctrl-C to stop");
+            output.event("listening", "xDS relay listening on " + listenAddress + "; press Ctrl-C to stop");
             shutdown.await();
         }
         return ExitCode.OK;
@@ -65,18 +64,14 @@ final class XdsRelayCommand extends GatewayCommand implements AdsRelay.Listener 
     @Override
     public void onResponse() {
         if (!lastFailure.getAndSet("").isEmpty()) {
-            printEvent("recovered", "reconnected to the gateway");
+            output.event("recovered", "reconnected to the gateway");
         }
     }
 
     @Override
     public void onFailure(String reason) {
         if (!reason.equals(lastFailure.getAndSet(reason))) {
-            printEvent("outage", "xDS stream failed (clients keep their last known endpoints): " + reason);
+            output.event("outage", "xDS stream failed (clients keep their last known endpoints): " + reason);
         }
-    }
-
-    private void printEvent(String event, String text) {
-        output.print(Map.of("event", event, "message", text), text);
     }
 }

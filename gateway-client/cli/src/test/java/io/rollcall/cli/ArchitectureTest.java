@@ -23,6 +23,7 @@ class ArchitectureTest {
                     "java..",
                     "javax..",
                     "io.rollcall.client",
+                    "io.rollcall.file",
                     "io.rollcall.join",
                     "io.rollcall.net",
                     "io.rollcall.pem",

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checks of {@code doctor} against a fake gateway. */
@@ -46,9 +47,9 @@ class DiagnosticsTest {
                 Diagnostics diagnostics = new Diagnostics(gateway.target(), unused, gateway.client(7))) {
             member.register(NodeDescription.of("10.0.0.1", 5000)).close();
             started.set(gateway);
-            List<Diagnostics.Step> steps = diagnostics.steps(true, false);
+            List<Supplier<Diagnostics.Finding>> steps = diagnostics.steps(true, false);
 
-            assertThat(steps.get(steps.size() - 1).check().message()).contains("was registered in epoch 2");
+            assertThat(steps.get(steps.size() - 1).get().message()).contains("was registered in epoch 2");
             assertThat(member.stats().bootstrapped()).isFalse();
         }
     }

@@ -4,13 +4,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The ids of all nodes that may hold the latest data. Empty if the server needs no {@link Recovery}. */
-final class MemberList {
-    private final List<Integer> ids;
-    private final String text;
-
-    MemberList(List<Integer> members) {
-        ids = members.stream().distinct().sorted().toList();
-        text = ids.stream().map(String::valueOf).collect(Collectors.joining(","));
+record MemberList(List<Integer> ids) {
+    MemberList {
+        ids = ids.stream().distinct().sorted().toList();
     }
 
     List<Integer> without(int id) {
@@ -18,7 +14,7 @@ final class MemberList {
     }
 
     String text() {
-        return text;
+        return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     /** Returns whether a node that has published this list could recover without the given node. */

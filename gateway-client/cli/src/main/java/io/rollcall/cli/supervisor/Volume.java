@@ -1,11 +1,10 @@
 package io.rollcall.cli.supervisor;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.rollcall.client.EpochFile;
+import io.rollcall.file.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -144,12 +143,7 @@ public final class Volume implements AutoCloseable {
     /** Replaces the value atomically and durably, unless it is unchanged. */
     void write(Entry entry, String value) throws IOException {
         if (!value.equals(read(entry))) {
-            Path temporary = root.resolve("rollcall-new");
-            Files.writeString(temporary, value, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-            Files.move(temporary, file(entry), StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel directory = FileChannel.open(root)) {
-                directory.force(true);
-            }
+            DurableFiles.replace(file(entry), value);
         }
     }
 

@@ -4,7 +4,6 @@ import io.rollcall.client.ClusterMember;
 import java.time.Duration;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.AbstractActorWithTimers;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 
@@ -21,13 +20,9 @@ final class LeaderReporter extends AbstractActorWithTimers {
     private final Cluster cluster;
     private final ClusterMember member;
 
-    private LeaderReporter(Cluster cluster, ClusterMember member) {
+    LeaderReporter(Cluster cluster, ClusterMember member) {
         this.cluster = cluster;
         this.member = member;
-    }
-
-    static Props props(Cluster cluster, ClusterMember member) {
-        return Props.create(LeaderReporter.class, () -> new LeaderReporter(cluster, member));
     }
 
     @Override

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
@@ -40,14 +41,12 @@ final class Membership implements Extension {
     }
 
     static Membership start(ExtendedActorSystem system) {
-        if (system.settings()
-                .config()
-                .getString("pekko.remote.artery.transport")
-                .equalsIgnoreCase("aeron-udp")) {
+        Config config = system.settings().config();
+        if (config.getString("pekko.remote.artery.transport").equalsIgnoreCase("aeron-udp")) {
             throw new ConfigurationException("pekko.remote.artery.transport must be tcp or tls-tcp, so that a waiting"
                     + " node can check whether this member is still running.");
         }
-        if (system.settings().config().getBoolean("rollcall.peer-tls")) {
+        if (config.getBoolean("rollcall.peer-tls")) {
             PeerTlsProvider.requireInUse(system);
         }
         Membership membership = new Membership(system);
@@ -121,7 +120,8 @@ final class Membership implements Extension {
 
     private void join(ClusterMember member) {
         try {
-            system.systemActorOf(LeaderReporter.props(cluster, member), "rollcallLeaderReporter");
+            Props reporter = Props.create(LeaderReporter.class, () -> new LeaderReporter(cluster, member));
+            system.systemActorOf(reporter, "rollcallLeaderReporter");
             new ClusterJoiner(cluster, member, log).join();
             cluster.registerOnMemberUp((Runnable) () -> system.dispatcher().execute(() -> ready.complete(Done.done())));
         } catch (Throwable e) {

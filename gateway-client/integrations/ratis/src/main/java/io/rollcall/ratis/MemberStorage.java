@@ -80,20 +80,18 @@ final class MemberStorage {
                 Files.createDirectories(directory).resolve("rollcall-lock"),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);
-        boolean isLocked = false;
         try {
-            isLocked = file.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            throw new IOException("the storage directory " + directory + " is already in use in this process", e);
-        } finally {
-            if (!isLocked) {
-                file.close();
+            if (file.tryLock() == null) {
+                throw new IOException("the storage directory " + directory + " is in use by another process");
             }
+            return file;
+        } catch (OverlappingFileLockException e) {
+            file.close();
+            throw new IOException("the storage directory " + directory + " is already in use in this process", e);
+        } catch (Throwable e) {
+            file.close();
+            throw e;
         }
-        if (!isLocked) {
-            throw new IOException("the storage directory " + directory + " is in use by another process");
-        }
-        return file;
     }
 
     private void checkGroups(String namespace, OptionalLong epoch) throws IOException {

@@ -19,20 +19,15 @@ final class GatewayChannelCredentials extends ChannelCredentials {
     private final NodeCredentials files;
     private final Optional<String> serverName;
 
-    private GatewayChannelCredentials(NodeCredentials files, Optional<String> serverName) {
-        this.files = files;
-        this.serverName = serverName;
-    }
-
     /**
      * Creates channel credentials after validating the credential files.
      *
      * @throws io.rollcall.client.CredentialsException if a file cannot be used
      */
-    static GatewayChannelCredentials of(NodeCredentials files, Optional<String> serverName) {
-        GatewayChannelCredentials credentials = new GatewayChannelCredentials(files, serverName);
-        credentials.client("localhost").close(); // Building a client validates the files but does not connect.
-        return credentials;
+    GatewayChannelCredentials(NodeCredentials files, Optional<String> serverName) {
+        this.files = files;
+        this.serverName = serverName;
+        client("localhost").close(); // Building a client validates the files but does not connect.
     }
 
     GatewayClient client(String target) {

@@ -62,7 +62,7 @@ public final class GatewayXdsCredentials extends XdsCredentialsProvider {
         }
         NodeCredentials files = new NodeCredentials(
                 file(config, CERTIFICATE), file(config, KEY), file(config, CA_CERTIFICATES), file(config, TOKEN));
-        return GatewayChannelCredentials.of(files, text(config, SERVER_NAME));
+        return new GatewayChannelCredentials(files, text(config, SERVER_NAME));
     }
 
     private static Path file(Map<String, ?> config, String name) {
