@@ -33,6 +33,10 @@ async def suspended(awaitable):
 
 
 class AsyncioTest(GatewayCase):
+    def setUp(self):
+        super().setUp()
+        self.shared()  # The gateway must not start within the time limit of the first test.
+
     def async_client(self, node_id, target=None):
         return aio.GatewayClient(target or self.shared().target, self.node(node_id), timeout=TIMEOUT)
 
