@@ -26,7 +26,7 @@ from test_sessions import RecordingListener
 # These programs print their start, and report ready when they receive a line.
 PYTHON_MEMBER = """
 import sys
-from rollcall import GatewayClient, aio
+from rollcall import GatewayClient
 member = GatewayClient(*sys.argv[1:]).join("10.0.0.9", 5000)
 start = member.wait_for_start()
 print(start.is_bootstrap, flush=True)

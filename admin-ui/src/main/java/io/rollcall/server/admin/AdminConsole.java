@@ -277,7 +277,7 @@ public final class AdminConsole implements AutoCloseable {
             server.start();
             resets.scheduleWithFixedDelay(reset::poll, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
-            try (this) {
+            try (this) { // A failure to close must not hide the first failure.
                 throw HttpsServer.cannotListen("the console", https.host(), https.port(), "--console-port", e);
             }
         } catch (Error e) {

@@ -8,6 +8,8 @@ import io.rollcall.file.DurableFiles;
 import io.rollcall.pem.KeyPairPem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -182,7 +184,10 @@ final class EnrollmentWriter {
 
     private static void write(Path file, String content, String mode) throws IOException {
         Files.setPosixFilePermissions(file, mode(mode));
-        Files.write(file, content.getBytes(StandardCharsets.UTF_8), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            Channels.newOutputStream(channel).write(content.getBytes(StandardCharsets.UTF_8));
+            channel.force(true);
+        }
     }
 
     private static Set<PosixFilePermission> mode(String text) {

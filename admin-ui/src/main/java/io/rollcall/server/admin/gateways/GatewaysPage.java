@@ -23,9 +23,11 @@ public record GatewaysPage(Pages pages, Clock clock) {
 
     private View view(Viewer viewer) {
         AdminFacade facade = viewer.facade();
+        // The revision is read first, so that it is never newer than the content.
+        var namespaces = facade.namespaces();
         boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         GatewaysModel model = new GatewaysModel(facade.reports().gatewayCluster(), canDismiss, clock.instant());
         ApiEquivalent api = new ApiEquivalent("/api/v1/gateways");
-        return View.ofAll(facade.namespaces(), "Gateways", "gateways", api, new Part("page", "gateways.jte", model));
+        return View.ofAll(namespaces, "Gateways", "gateways", api, new Part("page", "gateways.jte", model));
     }
 }

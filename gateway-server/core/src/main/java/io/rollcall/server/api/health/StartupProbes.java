@@ -38,7 +38,7 @@ final class StartupProbes implements AutoCloseable {
         try {
             server.start();
         } catch (Exception e) {
-            try (this) {
+            try (this) { // A failure to close must not hide the first failure.
                 throw HttpsServer.cannotListen("the console", host, port, "--console-port", e);
             }
         }

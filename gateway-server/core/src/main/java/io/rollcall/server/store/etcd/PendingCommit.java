@@ -139,6 +139,7 @@ final class PendingCommit {
                         ? Commit.readIfIntact(change.namespace(), value.getValue())
                                 .orElse(null)
                         : Commit.read(change.namespace(), value.getValue());
+                // Only this gateway writes to its branch, so the branch identifies the writer.
                 if (last != null && last.branchOf(after.revision()) == after.branch()) {
                     boolean isLast = last.revision() == after.revision();
                     return new Outcome(isLast ? value.getModRevision() : 0, isLast ? List.of() : lost(response), "");

@@ -58,7 +58,7 @@ final class Sqlite {
                 schema.upgrade(connection);
                 return connection;
             } catch (SQLException | IOException | RuntimeException | Error e) {
-                try (connection) {
+                try (connection) { // A failure to close must not hide the first failure.
                     throw e;
                 }
             }

@@ -107,7 +107,7 @@ public final class SqliteStore implements RegistryStore {
                 log.atLevel(level).log("{} the store {} with registry id {}", action, file.path(), store.registryId);
                 return store;
             } catch (SQLException | IOException | RuntimeException | Error e) {
-                try (connection) {
+                try (connection) { // A failure to close must not hide the first failure.
                     throw e;
                 }
             }
