@@ -36,10 +36,11 @@ public record EventsPage(Pages pages, Clock clock) {
     }
 
     private View listView(AdminFacade facade, EventQuery query) {
+        var namespaces = facade.namespaces();
         EventsModel model = new EventsModel(
                 query, facade.reports().events(query), facade.reports().auditHead(), false);
         ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
-        return View.ofAll(facade.namespaces(), "Events", "events", api, new Part("page", "events.jte", model));
+        return View.ofAll(namespaces, "Events", "events", api, new Part("page", "events.jte", model));
     }
 
     private static View tabView(Viewer viewer, String name, EventQuery filter) {

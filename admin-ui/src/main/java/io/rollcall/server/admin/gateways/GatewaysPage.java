@@ -23,7 +23,6 @@ public record GatewaysPage(Pages pages, Clock clock) {
 
     private View view(Viewer viewer) {
         AdminFacade facade = viewer.facade();
-        // The revision is read first, so that it is never newer than the content.
         var namespaces = facade.namespaces();
         boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         GatewaysModel model = new GatewaysModel(facade.reports().gatewayCluster(), canDismiss, clock.instant());

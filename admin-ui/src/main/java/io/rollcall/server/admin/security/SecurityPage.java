@@ -20,8 +20,9 @@ public record SecurityPage(Pages pages, Clock clock) {
 
     private View view(Viewer viewer) {
         AdminFacade facade = viewer.facade();
+        var namespaces = facade.namespaces();
         SecurityModel model = SecurityModel.of(viewer, clock.instant());
         ApiEquivalent api = new ApiEquivalent("/api/v1/security");
-        return View.ofAll(facade.namespaces(), "Security", "security", api, new Part("page", "security.jte", model));
+        return View.ofAll(namespaces, "Security", "security", api, new Part("page", "security.jte", model));
     }
 }

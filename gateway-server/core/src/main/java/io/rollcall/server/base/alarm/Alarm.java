@@ -142,7 +142,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         /** A bug in this etcd version can cause unnecessary failovers. Upgrade to 3.4.31, 3.5.13 or later. */
         ETCD_VERSION,
         /**
-         * The gateways do not compact etcd, because it contains other keys. Set etcd-compact to {@code on}, or to
+         * The gateways do not compact etcd, because it may contain other keys. Set etcd-compact to {@code on}, or to
          * {@code off} after enabling etcd's auto-compaction.
          */
         ETCD_HISTORY,

@@ -292,6 +292,7 @@ public final class Identities {
     /**
      * Deletes an identity. Its key can enroll again with a usable join token, unless it was revoked. A revoked key
      * stays blocked permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
+     * A pod's key has no record, and is therefore not blocked any longer.
      *
      * @param seen the record on which the administrator decided
      */
