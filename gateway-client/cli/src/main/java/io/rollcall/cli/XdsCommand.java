@@ -53,14 +53,18 @@ final class XdsCommand extends GatewayCommand {
     }
 
     /**
-     * Returns the nodes that the gateway does not publish to xDS clients, each with the reason. A node is excluded if
-     * it registered with a host name instead of an IP address, or if a node with the same address is already published.
+     * Returns the nodes that the gateway does not publish to xDS clients, each with the reason. A ready node is excluded
+     * if it registered with a host name instead of an IP address, or if a node with the same address is already published.
      * gRPC clients would reject the whole endpoint list if it contained such a node.
      */
     static Map<Node, String> findExcluded(List<Node> nodes) {
         Map<Node, String> excluded = new HashMap<>();
         Map<String, Node> publishedByAddress = new HashMap<>();
         for (Node node : nodes.stream().sorted(ACTIVE_FIRST).toList()) {
+            if (node.joining() || node.unready()) {
+                excluded.put(node, "not ready");
+                continue;
+            }
             if (!Host.isIpAddress(node.host())) {
                 excluded.put(node, "registered without an IP address");
                 continue;

@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The gateway's xDS server excludes some nodes from the list that it publishes. Checks that {@code rollcall xds}
@@ -33,5 +35,27 @@ class XdsCommandTest {
                 .containsOnly(
                         Map.entry(suspected, "has the same address as node 2"),
                         Map.entry(named, "registered without an IP address"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJoiningOrUnreadyNode_isExcluded_andLeavesItsAddressToAnother(boolean joining) {
+        Node notReady = new Node(
+                1,
+                "10.0.0.1",
+                5000,
+                List.of(),
+                Map.of(),
+                NodeStatus.ACTIVE,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                1,
+                1,
+                joining,
+                !joining,
+                true);
+
+        assertThat(XdsCommand.findExcluded(List.of(notReady, node(2, "10.0.0.1", NodeStatus.ACTIVE))))
+                .containsOnly(Map.entry(notReady, "not ready"));
     }
 }

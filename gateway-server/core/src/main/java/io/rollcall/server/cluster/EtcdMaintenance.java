@@ -157,7 +157,7 @@ final class EtcdMaintenance {
                     !compactor.compact(),
                     AlarmType.ETCD_HISTORY,
                     "the gateways do not compact etcd's history, because other applications also store keys in etcd,"
- + " or because the gateways' etcd user is not allowed to check for such keys",
+                            + " or because the gateways' etcd user is not allowed to check for such keys",
                     "etcd will run out of space unless its history is compacted in some other way",
                     "either set etcd-compact to 'on', or enable auto-compaction in etcd"
                             + " (--auto-compaction-retention=10m) and set etcd-compact to 'off'. If the keys"
