@@ -224,7 +224,7 @@ show_progress() {
     ((++ticks % 5)) || awk -v seconds="$SECONDS" '
       /Downloaded from/ { files++ }
       /Building Rollcall.*\[[0-9]+\/[0-9]+\]/ { module = substr($NF, 2, length($NF) - 2) }
-      END { printf "    %3d s: %s%d files downloaded\n", seconds, module ? "module " module ", " : "", files }' "$1"
+      END { printf "    %3d s: %s%s\n", seconds, module ? "module " module : "preparing", files ? ", " files " files downloaded" : "" }' "$1"
   done
 }
 

@@ -75,17 +75,20 @@ final class Fleet {
         }
     }
 
+    /** Spares a cluster without a leader, which on a slow machine may not have formed yet. */
     private void killOne() {
         List<NodeProcess> running =
                 nodes.stream().filter(NodeProcess::isRunning).toList();
-        failures.victim(running, operator::leaderOf).ifPresent(victim -> {
-            boolean wasLeader = operator.leaderOf(victim.namespace()).equals(OptionalInt.of(victim.id()));
-            Duration downtime = failures.downtime();
-            victim.kill();
-            startTimes.put(victim, System.nanoTime() + downtime.toNanos());
-            System.out.println(victim + ": killed" + (wasLeader ? " (was the leader)" : "") + ", restarting in "
-                    + downtime.toSeconds() + " s");
-        });
+        failures.victim(running, operator::leaderOf)
+                .filter(victim -> operator.leaderOf(victim.namespace()).isPresent())
+                .ifPresent(victim -> {
+                    boolean wasLeader = operator.leaderOf(victim.namespace()).equals(OptionalInt.of(victim.id()));
+                    Duration downtime = failures.downtime();
+                    victim.kill();
+                    startTimes.put(victim, System.nanoTime() + downtime.toNanos());
+                    System.out.println(victim + ": killed" + (wasLeader ? " (was the leader)" : "") + ", restarting in "
+                            + downtime.toSeconds() + " s");
+                });
     }
 
     /** Stops all nodes gracefully and waits for them to exit. */

@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A demo node that runs in a child process, which can be killed and restarted. Two threads use an instance: the thread
- * that supervises the nodes, and the JVM shutdown hook.
+ * A demo node that runs in a child process, which can be killed and restarted. Thread-safe.
  */
 final class NodeProcess {
 
@@ -27,6 +26,7 @@ final class NodeProcess {
     private final int id;
     private final List<String> command;
     private volatile @Nullable Process process;
+    private volatile boolean isStopping;
 
     NodeProcess(Framework framework, int id, int port, List<String> targets, Path certs, Path storage) {
         this.namespace = framework.namespace();
@@ -55,25 +55,37 @@ final class NodeProcess {
 
     void start() {
         try {
-            process = new ProcessBuilder(command)
-                    .redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            Process started =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            process = started;
+            Thread output = new Thread(() -> copyOutput(started), this + "-output");
+            output.setDaemon(true);
+            output.start();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start node " + id + " of " + namespace, e);
         }
+    }
+
+    /** Labels each line with the node. Omits the errors that the frameworks log when all members stop together. */
+    private void copyOutput(Process running) {
+        String label = this + ": ";
+        running.inputReader()
+                .lines()
+                .filter(line -> !isStopping)
+                .forEach(line -> System.out.println(line.startsWith(label) ? line : label + line));
     }
 
     /** Kills the process without letting it deregister, to simulate a power failure. */
     void kill() {
         Process running = process;
         if (running != null) {
-            running.destroyForcibly();
+            running.toHandle().destroyForcibly(); // Unlike the Process, its handle leaves the output open for reading.
             process = null;
         }
     }
 
     void requestStop() {
+        isStopping = true;
         Process running = process;
         if (running != null) {
             try {
@@ -91,10 +103,10 @@ final class NodeProcess {
         }
         try {
             if (!running.waitFor(5, TimeUnit.SECONDS)) {
-                running.destroyForcibly();
+                running.toHandle().destroyForcibly();
             }
         } catch (InterruptedException e) {
-            running.destroyForcibly();
+            running.toHandle().destroyForcibly();
             Thread.currentThread().interrupt();
         }
     }
