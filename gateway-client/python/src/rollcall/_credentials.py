@@ -294,6 +294,10 @@ def read_file(path: Path) -> bytes:
     try:
         with open(path, "rb") as file:
             content = file.read(_MAX_FILE_BYTES + 1)
+    except FileNotFoundError as e:
+        raise CredentialsError(
+            f"cannot read {path}: No such file; check the path, or create the credentials with 'rollcall enroll'"
+        ) from e
     except OSError as e:
         raise CredentialsError(f"cannot read {path}: {e.strerror}") from e
     if len(content) > _MAX_FILE_BYTES:

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -187,11 +188,16 @@ final class Diagnostics implements AutoCloseable {
                     ? Finding.warning("TLS", "connected with mutual TLS and HTTP/2, but " + e.getMessage())
                     : failedCall("TLS", e);
         }
-        Duration roundTrip = Duration.between(before, Instant.now());
-        Duration skew = Duration.between(before.plus(roundTrip.dividedBy(2)), health.time())
-                .abs();
+        // The gateway read its clock at some time during the call, which also includes a slow first handshake.
+        Duration skew = Collections.max(List.of(
+                Duration.ZERO,
+                Duration.between(health.time(), before),
+                Duration.between(Instant.now(), health.time())));
         String message = "connected with mutual TLS and HTTP/2; the gateway (version " + health.version() + ") is "
-                + health.status() + "; its clock differs from this machine's by " + skew.toMillis() + " ms";
+                + health.status()
+                + (skew.toSeconds() == 0
+                        ? ""
+                        : "; its clock differs from this machine's by at least " + skew.toSeconds() + " s");
         return skew.compareTo(MAX_CLOCK_SKEW) > 0
                 ? Finding.warning(
                         "TLS",
@@ -203,9 +209,11 @@ final class Diagnostics implements AutoCloseable {
     private Finding permission() {
         try {
             Stats stats = client.stats();
+            int active = Formats.activeCount(stats);
             return Finding.ok(
                     "permission",
-                    "the token was accepted; the namespace has " + Formats.activeCount(stats) + " active nodes, and "
+                    "the token was accepted; the namespace has " + active
+                            + (active == 1 ? " active node, and " : " active nodes, and ")
                             + (stats.leaderId().isEmpty()
                                     ? "there is no leader"
                                     : "node " + stats.leaderId().getAsInt() + " is the leader"));

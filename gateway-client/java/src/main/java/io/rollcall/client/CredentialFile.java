@@ -5,6 +5,7 @@ import io.rollcall.pem.PemException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -47,6 +48,11 @@ final class CredentialFile {
                 throw new CredentialsException(file + " has " + size + " bytes (expected: at most " + MAX_BYTES + ")");
             }
             return Files.readAllBytes(file);
+        } catch (NoSuchFileException e) {
+            throw new CredentialsException(
+                    "cannot read " + file
+                            + ": No such file; check the path, or create the credentials with 'rollcall enroll'",
+                    e);
         } catch (IOException e) {
             throw new CredentialsException(
                     "cannot read " + file + ": " + e.getClass().getSimpleName(), e);

@@ -598,7 +598,9 @@ class CredentialsTest {
         replace("key.pem", "nothing");
         assertThatThrownBy(() -> builder().build()).hasMessageStartingWith(key + " contains no private key");
         Files.delete(key);
-        assertThatThrownBy(() -> builder().build()).hasMessage("cannot read " + key + ": NoSuchFileException");
+        assertThatThrownBy(() -> builder().build())
+                .hasMessage("cannot read " + key
+                        + ": No such file; check the path, or create the credentials with 'rollcall enroll'");
         replace("key.pem", Files.readString(directory.resolve("server-key.pem")));
         assertThatThrownBy(() -> builder().build()).hasMessage(key + " does not match " + cert);
         replace("key.pem", goodKey);

@@ -76,8 +76,11 @@ final class FirstAdministrator {
             Files.deleteIfExists(passwordFile);
             accounts.find(USER)
                     .map(Account::passwordLocation)
-                    .ifPresent(location ->
-                            log.info("The one-time password of console user {} was written to {}", USER, location));
+                    .ifPresent(location -> log.info(
+                            "The one-time password of console user {} was written to {}."
+                                    + " If that file is lost, run 'rollcall-gateway reset-admin-password'",
+                            USER,
+                            location));
         }
     }
 

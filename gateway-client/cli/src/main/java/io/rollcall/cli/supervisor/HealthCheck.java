@@ -67,7 +67,8 @@ final class HealthCheck {
         lostQuorumReports = hasLostQuorum ? lostQuorumReports + 1 : 0;
         // The first few failures of a starting server are normal.
         if (failures % FAILURES_PER_LOG_LINE == (hasPassed ? MAX_FAILURES : 0)) {
-            log.accept("the server is not ready, because the check failed: " + reason);
+            String state = hasPassed ? "the server is not ready, because" : "waiting for the server to start;";
+            log.accept(state + " the check failed: " + reason);
         }
     }
 

@@ -76,8 +76,8 @@ final class Recovery {
         for (int id : members.without(self)) {
             SupervisorStatus status = others.get(id);
             if (status == null) {
-                return Optional.of(
-                        "node " + id + " to return; if it is gone for good, start an empty node with its ID");
+                return Optional.of("node " + id + " to return; if it is gone for good, start an empty node with its ID,"
+                        + " which loses the writes that only it has");
             }
             Matcher offer = OFFER.matcher(status.offer());
             if (!offer.matches()) {

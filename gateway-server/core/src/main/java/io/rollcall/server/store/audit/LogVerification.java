@@ -27,7 +27,12 @@ public final class LogVerification {
         }
         verifier.summaries().forEach(report);
         report.accept(String.format(
-                Locale.ROOT, "Verified %s: %,d records, head %s", log.path(), verifier.records(), verifier.head()));
+                Locale.ROOT,
+                "Verified %s: %,d %s, head %s",
+                log.path(),
+                verifier.records(),
+                verifier.records() == 1 ? "record" : "records",
+                verifier.head()));
         report.accept(
                 head != null
                         ? "Audit log OK."
