@@ -31,9 +31,9 @@ class DemoRestartIT {
     @Test
     void bothClustersWorkAgain_afterTheScriptWasStoppedOrKilled() throws Exception {
         ChildProcess first = runUntilBothClustersWork();
-        assertThat(first.lines()).noneMatch(line -> line.matches(".*( INFO | ERROR |Exception|audit log).*"));
         enrollAsTheSummarySuggests(first.lines());
         first.terminate();
+        assertThat(first.lines()).noneMatch(line -> line.matches(".*( INFO | ERROR |Exception|audit log).*"));
         awaitExitOfAllProcesses();
 
         runUntilBothClustersWork().kill();
