@@ -26,6 +26,7 @@ class HeartbeatRecorderTest {
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
     private final SynchronousNamespace alpha = new SynchronousNamespace();
+    private final Thread testThread = Thread.currentThread();
     private Duration pauseBeforeRead = Duration.ZERO;
     private NamespaceRuntime runtime = new NamespaceRuntime();
     private final HeartbeatRecorder recorder = new HeartbeatRecorder(
@@ -33,7 +34,10 @@ class HeartbeatRecorderTest {
             name -> runtime,
             (namespace, node) -> alpha.state().node(node).map(Node::session).orElse(null),
             () -> {
-                advance(pauseBeforeRead);
+                // The cache's maintenance thread also reads the ticker, but only one thread may advance the clock.
+                if (Thread.currentThread().equals(testThread)) {
+                    advance(pauseBeforeRead);
+                }
                 return ticker.read();
             },
             clock);
