@@ -10,17 +10,14 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
-import java.util.Base64;
 
 /** Encodes and decodes PEM text (RFC 7468) that contains a single block. */
 public final class PemText {
-    private static final Base64.Encoder ENCODER = Base64.getMimeEncoder(64, new byte[] {'\n'});
-
     private PemText() {}
 
     public static String of(X509Certificate certificate) {
         try {
-            return block("CERTIFICATE", certificate.getEncoded());
+            return Pem.format("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
             throw new IllegalArgumentException("Cannot encode the certificate", e);
         }
@@ -28,11 +25,7 @@ public final class PemText {
 
     /** Formats a private key as PKCS#8. */
     public static String of(PrivateKey key) {
-        return block("PRIVATE KEY", key.getEncoded());
-    }
-
-    static String block(String label, byte[] der) {
-        return "-----BEGIN " + label + "-----\n" + ENCODER.encodeToString(der) + "\n-----END " + label + "-----\n";
+        return Pem.format("PRIVATE KEY", key.getEncoded());
     }
 
     public static X509Certificate certificate(String pem) throws GeneralSecurityException {

@@ -1,5 +1,6 @@
 package io.rollcall.issuer;
 
+import io.rollcall.pem.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -88,7 +89,7 @@ final class X509Builder {
             if (number != null) {
                 builder.addExtension(Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(number)));
             }
-            return PemText.block("X509 CRL", builder.build(signer(null)).getEncoded());
+            return Pem.format("X509 CRL", builder.build(signer(null)).getEncoded());
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalArgumentException("Cannot create the CRL: " + e.getMessage(), e);
         }
