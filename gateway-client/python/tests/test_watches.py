@@ -28,9 +28,12 @@ class WatchTest(GatewayCase):
         session = self.client(1, gateway.target)._register_eligible("10.0.0.1", 5000, listener=listener)
         session.report_leader(1, 3)
         eventually(lambda: watch.view.leader_id == 1, "the leader")
-        with self.killed(gateway):
-            eventually(lambda: watch.disconnect_reason and session.disconnected_since, "the outage is noticed")
-            self.assertEqual(1, watch.view.leader_id, "the last view remains readable")
+        with self.assertLogs("rollcall") as logs:
+            with self.killed(gateway):
+                eventually(lambda: watch.disconnect_reason and session.disconnected_since, "the outage is noticed")
+                self.assertEqual(1, watch.view.leader_id, "the last view remains readable")
+            eventually(lambda: watch.disconnect_reason is None, "the watch has reconnected")
+        self.assertIn("INFO:rollcall:The watch has reconnected to the gateway", logs.output)
         eventually(lambda: session.disconnected_since is None, "the session has reconnected")
         self.assertEqual(1, listener.events.count("registered"), listener.events)
         self.client(2, gateway.target).register("10.0.0.2", 5000)

@@ -240,6 +240,8 @@ class ClusterWatch:
             certificate = self._calls.connections.certificate_validity
             try:
                 for view, changes in self._read_stream(can_resume, is_retry=failures > 0):
+                    if self._disconnect_reason is not None:
+                        _log.info("The watch has reconnected to the gateway")
                     failures, can_resume, self._disconnect_reason, self._refusal = 0, True, None, None
                     self._publish(view, changes)
                 cause = GatewayError("the gateway closed the stream", "UNAVAILABLE")

@@ -138,6 +138,7 @@ public final class ClusterWatch implements AutoCloseable {
         backoff.reset();
         if (inOutage) {
             inOutage = false;
+            log.info("The watch has reconnected to the gateway");
             Callbacks.notifyWatch(listener::recovered);
         }
     }

@@ -72,6 +72,7 @@ final class SessionNotifier {
             reportedOutage = null;
             outageStart = null;
             outage = null;
+            log.info("Node {} has reconnected to the gateway", nodeId);
             invokeListener(listener::recovered);
         }
     }

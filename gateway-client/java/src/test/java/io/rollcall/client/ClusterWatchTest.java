@@ -207,15 +207,18 @@ class ClusterWatchTest {
 
     @Test
     void watch_thatIsRefused_retriesWithBackoff() {
-        gateway.refuse(io.grpc.Status.Code.RESOURCE_EXHAUSTED, "TOO_MANY_WATCHERS");
-        ClusterWatch watch = client.watch(listener, scheduler, new Random(1));
-        await().until(() -> scheduler.delays.size() > 10);
-        gateway.recover();
-        await().until(() -> watch.view().isPresent());
-        await().untilAsserted(() -> assertThat(listener.callbacks)
-                .containsExactly("outage RESOURCE_EXHAUSTED", "snapshot at 0", "recovered"));
-        assertThat(scheduler.delays.get(1)).isLessThanOrEqualTo(Duration.ofMillis(250));
-        assertThat(scheduler.delays.get(10)).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(10));
+        try (ClientLog log = new ClientLog()) {
+            gateway.refuse(io.grpc.Status.Code.RESOURCE_EXHAUSTED, "TOO_MANY_WATCHERS");
+            ClusterWatch watch = client.watch(listener, scheduler, new Random(1));
+            await().until(() -> scheduler.delays.size() > 10);
+            gateway.recover();
+            await().until(() -> watch.view().isPresent());
+            await().untilAsserted(() -> assertThat(listener.callbacks)
+                    .containsExactly("outage RESOURCE_EXHAUSTED", "snapshot at 0", "recovered"));
+            assertThat(scheduler.delays.get(1)).isLessThanOrEqualTo(Duration.ofMillis(250));
+            assertThat(scheduler.delays.get(10)).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(10));
+            assertThat(log.messages).containsOnlyOnce("The watch has reconnected to the gateway");
+        }
     }
 
     @Test

@@ -314,27 +314,30 @@ class NodeSessionTest {
 
     @Test
     void session_inAnOutage_backsOff_andReportsTheOutageAndRecovery() {
-        NodeSession session = register();
-        gateway.fail();
+        try (ClientLog log = new ClientLog()) {
+            NodeSession session = register();
+            gateway.fail();
 
-        scheduler.runNext();
-        assertThat(scheduler.delay()).isLessThanOrEqualTo(Duration.ofMillis(250));
-        for (int failure = 0; failure < 9; failure++) {
             scheduler.runNext();
-        }
-        assertThat(scheduler.delay()).isBetween(INTERVAL.dividedBy(2), INTERVAL);
-        gateway.recover();
-        scheduler.runNext();
+            assertThat(scheduler.delay()).isLessThanOrEqualTo(Duration.ofMillis(250));
+            for (int failure = 0; failure < 9; failure++) {
+                scheduler.runNext();
+            }
+            assertThat(scheduler.delay()).isBetween(INTERVAL.dividedBy(2), INTERVAL);
+            gateway.recover();
+            scheduler.runNext();
 
-        assertThat(listener.callbacks).containsExactly("registered", "outage UNAVAILABLE", "recovered");
-        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
-        assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
-        gateway.fail();
-        scheduler.runNext();
-        assertThat(scheduler.delay())
-                .as("the backoff is reset for the next outage")
-                .isLessThanOrEqualTo(Duration.ofMillis(250));
+            assertThat(listener.callbacks).containsExactly("registered", "outage UNAVAILABLE", "recovered");
+            assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
+            assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
+            assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+            gateway.fail();
+            scheduler.runNext();
+            assertThat(scheduler.delay())
+                    .as("the backoff is reset for the next outage")
+                    .isLessThanOrEqualTo(Duration.ofMillis(250));
+            assertThat(log.messages).containsOnlyOnce("Node 7 has reconnected to the gateway");
+        }
     }
 
     /**
