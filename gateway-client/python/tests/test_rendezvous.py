@@ -142,12 +142,12 @@ class RendezvousTest(AgentCase):
         stalled = client._register_eligible("10.0.0.1", 5002, metadata=youngest.to_metadata())
         joining = self.enter(*agents)
         eventually(lambda: agents[0]._view and len(queue(agents[0]._view, "job")) == 3, "all agents are waiting")
-        self.await_message("Node 0 is waiting for more agents")
+        self.await_message("Node 0 is waiting for more agents (3 of at most 4 are present)")
         self.skipped += 1e9
         self.await_message("Node 0 is waiting for nodes [2] to enter round 1")
         self.messages.clear()
         stalled.close()
-        self.await_message("Node 0 is waiting for more agents")
+        self.await_message("Node 0 is waiting for more agents (2 of at most 4 are present)")
         self.skipped += 1e9
         self.assert_round(joining, 2, (0, 1))
 

@@ -262,7 +262,8 @@ class Rendezvous:
         if not has_minimum:
             return _Pending(f"{job.min_agents} agents of job {job.id} (present: nodes {waiting})")
         if len(waiting) < job.max_agents and self._clock() < self._last_call_ends:
-            return _Pending(f"more agents, until the last call of {job.last_call_timeout:g} s ends")
+            present = f"{len(waiting)} of at most {job.max_agents} are present"
+            return _Pending(f"more agents ({present}), until the last call of {job.last_call_timeout:g} s ends")
         if waiting[0] == self.node_id:
             self._claimed_members = tuple(waiting[: job.max_agents])
             # The view will show the outcome, even if the reply is lost. A repeated report changes nothing.

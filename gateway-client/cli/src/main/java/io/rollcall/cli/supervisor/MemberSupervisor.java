@@ -181,7 +181,7 @@ public final class MemberSupervisor {
         if (!volume.hasData()) {
             return Recovery.NO_DATA;
         }
-        keepWaiting(membership, "the position command of node " + node.id());
+        keepWaiting(membership, "its position command");
         Subprocess.Result result = Subprocess.runHook(
                 recipe.position().orElseThrow(), variables(membership, Role.JOIN), ChronoUnit.FOREVER.getDuration());
         if (result.status() != 0 || !result.lastLine().matches(Recovery.POSITION)) {

@@ -102,8 +102,11 @@ final class Recovery {
         boolean isConfirmed = ticket == own.ticket() && offers.stream().allMatch(offer -> offer.round() == round);
         own = new Offer(self, own.position(), ticket, round);
         hasConceded = winner.node() != self;
-        return isConfirmed && winner.node() == self
+        if (winner.node() != self) {
+            return Optional.of("node " + winner.node() + " to recover from position " + winner.position());
+        }
+        return isConfirmed
                 ? Optional.empty()
-                : Optional.of("node " + winner.node() + " to recover from position " + winner.position());
+                : Optional.of("the other members to confirm that position " + own.position() + " is the highest");
     }
 }

@@ -59,7 +59,8 @@ class RecoverySimulationTest {
         Recovery two = new Recovery(2, members, 4, new SplittableRandom(2));
         two.advance(Map.of(1, offering(members, one.offer())));
         SupervisorStatus valid = offering(members, two.offer());
-        one.advance(Map.of(2, valid));
+        assertThat(one.advance(Map.of(2, valid)))
+                .hasValue("the other members to confirm that position 5 is the highest");
 
         assertThat(one.advance(Map.of(2, valid, 3, offering(new MemberList(List.of(1, 2, 3)), ""))))
                 .hasValue("nodes 1 and 3 to use the same --members");
