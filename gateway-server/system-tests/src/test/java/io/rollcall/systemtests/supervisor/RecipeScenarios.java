@@ -32,7 +32,7 @@ abstract class RecipeScenarios {
             cluster.loseDisk(first);
             first.host().cutOffFromOtherHosts(true);
             first.start();
-            first.awaitLog("the server is not ready");
+            first.awaitLog("waiting for the server to start; the check failed");
             cluster.write(cluster.machine(2));
             assertThat(first.log()).contains("in the role join").doesNotContain("the check passed");
             first.host().cutOffFromOtherHosts(false);
