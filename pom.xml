@@ -48,8 +48,11 @@
     <nullaway.version>0.13.8</nullaway.version>
 
     <!-- Test JVMs run without the optimizing JIT compiler and use the serial garbage collector instead of G1. Most
-         test code runs only a few times, so the defaults would cost more CPU time than they save. -->
-    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.tuning>
+         test code runs only a few times, so the defaults would cost more CPU time than they save. The
+         metaspace size avoids several full collections while the classes load. -->
+    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</test.jvm.tuning>
+    <!-- JVM options that only some hosts support. They are set by scripts/test. -->
+    <test.jvm.host/>
     <!-- Additional JVM options for tests. A module overrides this property if its tests need any. -->
     <test.jvm.flags/>
     <!-- The number of JVMs that run a module's test classes in parallel. -->
@@ -614,7 +617,7 @@
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
             </systemPropertyVariables>
             <forkCount>${test.jvms}</forkCount>
-            <argLine>@{coverage.agent} -Xmx2g ${test.jvm.tuning} ${test.jvm.flags}</argLine>
+            <argLine>@{coverage.agent} -Xmx2g ${test.jvm.tuning} ${test.jvm.host} ${test.jvm.flags}</argLine>
             <reportsDirectory>${test.reports}</reportsDirectory>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <enableOutErrElements>false</enableOutErrElements>
