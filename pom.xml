@@ -49,8 +49,8 @@
 
     <!-- Test JVMs run without the optimizing JIT compiler and use the serial garbage collector instead of G1. Most
          test code runs only a few times, so the defaults would cost more CPU time than they save. The
-         metaspace size avoids several full collections while the classes load. -->
-    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</test.jvm.tuning>
+         two sizes avoid full collections while classes load, and the eviction of compiled code. -->
+    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m</test.jvm.tuning>
     <!-- JVM options that only some hosts support. They are set by scripts/test. -->
     <test.jvm.host/>
     <!-- Additional JVM options for tests. A module overrides this property if its tests need any. -->
