@@ -171,10 +171,11 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Kills the process (SIGKILL) without waiting for it to exit. */
+    /** Kills the process (SIGKILL), and waits until it has released its ports and file locks. */
     public void kill() {
         // Process.destroyForcibly() would close the output pipe, and lose the lines that are still in it.
         process.toHandle().destroyForcibly();
+        process.onExit().join();
     }
 
     public int exitCode() throws InterruptedException {
