@@ -238,11 +238,14 @@ public final class ROLLCALL_PING extends Discovery {
         }
     }
 
-    /** Names the coordinator to a node outside the view, because the gateway may no longer list the coordinator. */
+    /**
+     * Tells the sender who the coordinator is, because the gateway may no longer list the coordinator. A sender in the
+     * view needs this too: if the reply to its join request was lost, it is still searching.
+     */
     @Override
     public void discoveryRequestReceived(Address sender, String name, PhysicalAddress address) {
         View currentView = view;
-        if (currentView != null && !is_coord && !currentView.containsMember(sender)) {
+        if (currentView != null && !is_coord && !sender.equals(currentView.getCoord())) {
             Address coordinator = currentView.getCoord();
             sendDiscoveryResponse(
                     coordinator, physicalAddressOf(coordinator), NameCache.get(coordinator), sender, true);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jgroups.Event;
 import org.jgroups.Message;
 import org.jgroups.protocols.DISCARD;
@@ -53,8 +54,8 @@ class JGroupsIT extends InMemoryScenarios {
         ChannelMember joiner = member(settings(2), "async_discovery=\"true\" num_discovery_runs=\"3\"");
         ProtocolStack stack = joiner.channel.getProtocolStack();
         stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(2).setJoinTimeout(100);
-        Filter requests = new Filter();
-        Filter joins = new Filter();
+        Filter requests = new Filter(message -> true);
+        Filter joins = new Filter(message -> true);
         stack.insertProtocol(requests, ProtocolStack.Position.BELOW, ROLLCALL_PING.class);
         stack.insertProtocol(joins, ProtocolStack.Position.BELOW, GMS.class);
 
@@ -77,9 +78,18 @@ class JGroupsIT extends InMemoryScenarios {
         relay.redirect(CLOSED_PORT);
         await().until(() -> operator.nodes().nodes().size() == 1);
 
-        ChannelMember third = result(inBackground(member(settings(3), "")::connect));
+        // Drop the discovery requests to the coordinator, so that it admits the node without knowing where to reply.
+        Object address =
+                coordinator.channel.down(new Event(Event.GET_PHYSICAL_ADDRESS, coordinator.channel.getAddress()));
+        Filter requests = new Filter(message -> address.equals(message.getDest()));
+        ChannelMember third = member(settings(3), "");
+        third.channel.getProtocolStack().insertProtocol(requests, ProtocolStack.Position.BELOW, ROLLCALL_PING.class);
+        Future<ChannelMember> connecting = inBackground(third::connect);
+        await().until(() -> second.channel.getView().size() == 3);
+        assertThat(requests.dropped).hasPositiveValue();
+        requests.isDropping = false;
 
-        assertOneCluster(List.of(coordinator, second, third));
+        assertOneCluster(List.of(coordinator, second, result(connecting)));
         coordinator.serve();
     }
 
@@ -194,14 +204,19 @@ class JGroupsIT extends InMemoryScenarios {
         return settings;
     }
 
-    /** Drops outgoing messages. */
+    /** Drops the outgoing messages that match. */
     private static final class Filter extends Protocol {
         final AtomicInteger dropped = new AtomicInteger();
         volatile boolean isDropping = true;
+        private final Predicate<Message> matches;
+
+        Filter(Predicate<Message> matches) {
+            this.matches = matches;
+        }
 
         @Override
         public Object down(Message message) {
-            return isDropping ? dropped.incrementAndGet() : down_prot.down(message);
+            return isDropping && matches.test(message) ? dropped.incrementAndGet() : down_prot.down(message);
         }
     }
 }
