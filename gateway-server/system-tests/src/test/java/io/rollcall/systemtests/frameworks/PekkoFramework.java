@@ -1,5 +1,7 @@
 package io.rollcall.systemtests.frameworks;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rollcall.pekko.Rollcall;
@@ -58,7 +60,7 @@ final class PekkoFramework implements Framework {
 
     static void terminate(ActorSystem system) {
         system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
+        assertThat(system.getWhenTerminated()).succeedsWithin(JvmSetup.TIMEOUT);
     }
 
     @Override
