@@ -48,8 +48,8 @@
     <nullaway.version>0.13.8</nullaway.version>
 
     <!-- Test JVMs run without the optimizing JIT compiler and use the serial garbage collector instead of G1. Most
-         test code runs only a few times, so the defaults would cost more CPU time than they save. The
-         two sizes avoid full collections while classes load, and the eviction of compiled code. -->
+         test code runs only a few times, so the defaults would cost more CPU time than they save.
+         MetaspaceSize avoids full collections while classes load, and the larger code cache avoids recompilation. -->
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m</test.jvm.tuning>
     <!-- JVM options that only some hosts support. They are set by scripts/test. -->
     <test.jvm.host/>
