@@ -49,8 +49,8 @@
 
     <!-- Test JVMs run without the optimizing JIT compiler and use the serial garbage collector instead of G1. Most
          test code runs only a few times, so the defaults would cost more CPU time than they save.
-         MetaspaceSize avoids full collections while classes load, and the larger code cache avoids recompilation. -->
-    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m</test.jvm.tuning>
+         The larger initial heap and metaspace save collections, and the larger code cache saves recompilation. -->
+    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m</test.jvm.tuning>
     <!-- JVM options that only some hosts support. They are set by scripts/test. -->
     <test.jvm.host/>
     <!-- Additional JVM options for tests. A module overrides this property if its tests need any. -->
