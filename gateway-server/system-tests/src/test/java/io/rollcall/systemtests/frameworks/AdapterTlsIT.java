@@ -108,12 +108,25 @@ class AdapterTlsIT {
         admin = EnrollingGateway.start(GatewayBuilder.in(dir));
     }
 
+    /** Stops all members at once, because Pekko 1.7.0 can wait for its peers to close a TLS connection. */
     @AfterEach
-    void stop() throws IOException {
+    void stop() throws Exception {
+        List<FutureTask<Void>> stops = new ArrayList<>();
         for (Framework.Member member : members) {
-            member.close();
+            FutureTask<Void> stop = new FutureTask<>(() -> {
+                member.close();
+                return null;
+            });
+            new Thread(stop).start();
+            stops.add(stop);
         }
-        admin.close();
+        try {
+            for (FutureTask<Void> stop : stops) {
+                stop.get();
+            }
+        } finally {
+            admin.close();
+        }
     }
 
     private Map<String, String> settings(int id, String peerTls) {
