@@ -100,7 +100,7 @@ public final class ChangeBroadcaster implements AutoCloseable {
                 new StreamGroup.Scope(viewer.access(), namespace),
                 scope -> new StreamGroup(
                         scope, viewer.facade(), timings.minEventInterval().toNanos(), ticker.read()));
-        EventStream stream = new EventStream(viewer, closed -> {
+        EventStream stream = new EventStream(viewer.isValid(), closed -> {
             group.leave(closed);
             permit.close();
         });

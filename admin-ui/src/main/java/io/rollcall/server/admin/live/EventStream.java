@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.live;
 
-import io.rollcall.server.admin.viewer.Viewer;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
@@ -9,14 +8,15 @@ import jakarta.servlet.WriteListener;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One open stream of server-sent events. It holds at most one pending event. A newer event replaces an unsent one,
- * because every event only prompts the page to refresh.
+ * One open stream of server-sent events. Its first event is always sent. After that, a newer event replaces an unsent
+ * one, because every event only prompts the page to refresh.
  *
  * <p>Writes never block. The broadcaster thread writes as long as the servlet output is ready. If a slow browser falls
  * behind, the servlet container resumes writing later through {@link WriteListener}. This object's lock is held only
@@ -27,24 +27,25 @@ final class EventStream implements WriteListener, AsyncListener {
 
     private static final Logger log = LoggerFactory.getLogger(EventStream.class);
 
-    private final Viewer viewer;
+    private final BooleanSupplier isPermitted;
     private final Consumer<EventStream> onClose;
     private final AtomicBoolean closed = new AtomicBoolean();
     private @Nullable AsyncContext request;
     private @Nullable ServletOutputStream output;
     private boolean open;
     private boolean unflushed;
+    private byte @Nullable [] firstEvent;
     private byte @Nullable [] pendingEvent;
 
     /** @param onClose called exactly once, on the thread that closes the stream */
-    EventStream(Viewer viewer, Consumer<EventStream> onClose) {
-        this.viewer = viewer;
+    EventStream(BooleanSupplier isPermitted, Consumer<EventStream> onClose) {
+        this.isPermitted = isPermitted;
         this.onClose = onClose;
     }
 
     /** Returns whether the session or API token that opened this stream is still valid. */
     boolean isPermitted() {
-        return viewer.isValid().getAsBoolean();
+        return isPermitted.getAsBoolean();
     }
 
     /**
@@ -61,7 +62,12 @@ final class EventStream implements WriteListener, AsyncListener {
         }
     }
 
-    /** Sends an event, replacing any event that has not been sent yet. */
+    /** Sets the event that precedes all others. Must be called before {@link #start}. */
+    synchronized void beginWith(String event) {
+        firstEvent = event.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Sends an event, replacing any offered event that has not been sent yet. */
     void offer(String event) {
         synchronized (this) {
             pendingEvent = event.getBytes(StandardCharsets.UTF_8);
@@ -152,6 +158,11 @@ final class EventStream implements WriteListener, AsyncListener {
             if (unflushed) {
                 unflushed = false;
                 out.flush();
+            } else if (firstEvent != null) {
+                byte[] event = firstEvent;
+                firstEvent = null;
+                unflushed = true;
+                out.write(event);
             } else if (pendingEvent != null) {
                 byte[] event = pendingEvent;
                 pendingEvent = null;

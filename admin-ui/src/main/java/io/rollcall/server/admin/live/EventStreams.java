@@ -36,7 +36,7 @@ public record EventStreams(ChangeBroadcaster broadcaster) {
      * completes the request itself. Completing the future would make Javalin write to a request that may already be
      * finished.
      */
-    private static CompletableFuture<Void> start(EventStream stream, Context ctx) {
+    static CompletableFuture<Void> start(EventStream stream, Context ctx) {
         try {
             stream.start(ctx.req().getAsyncContext());
             return new CompletableFuture<>();

@@ -86,7 +86,7 @@ final class StreamGroup {
         followed.forEach(summary -> updateSummary(summary.name(), summary));
         hasBanner |= isStale;
         streams.add(stream);
-        stream.offer(SseEvents.event("hello", revision));
+        stream.beginWith(SseEvents.event("hello", revision));
     }
 
     /**

@@ -60,8 +60,6 @@ async function refresh() {
 
 function connect() {
   source = new EventSource(content.dataset.events);
-  // Use the "open" event to detect a reconnect. The server's initial "hello" event is not reliable for this purpose,
-  // because the server may skip it if the data changes just after the stream opens.
   source.addEventListener('open', () => {
     const isReconnect = disconnectedAt;
     disconnectedAt = undefined;
