@@ -523,7 +523,7 @@ class MemberTest(GatewayCase):
             eventually(lambda: not list(operator.nodes()), "the expiry")
             member = self.join(2)
             self.assert_waits_for(member, " s left); if the cluster is gone, run 'rollcall reset-bootstrap ")
-            self.assert_waits_for(member, "node 1 to reconnect to the gateway, for as long as 127.0.0.1 accepts")
+            self.assert_waits_for(member, "as node 1 to reconnect to the gateway, for as long as 127.0.0.1 accepts")
         self.assert_waits_for(member, " s left)")  # One failed probe may be due to a brief network fault.
         eventually(lambda: member.wait_for_start().is_bootstrap, "the next epoch")
         relay.restore()

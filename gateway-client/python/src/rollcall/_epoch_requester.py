@@ -113,8 +113,8 @@ class EpochRequester:
             if running:
                 self._presumed_running_until = time.monotonic() + self._loop.registration.node_timeout
                 response.waiting_for = (
-                    f"node {running[0].node_id} to reconnect to the gateway, for as long as {running[0].host} accepts"
-                    f" connections on port {running[0].port}"
+                    f"the process that last served as node {running[0].node_id} to reconnect to the gateway,"
+                    f" for as long as {running[0].host} accepts connections on port {running[0].port}"
                 )
             if running or wait != self._wait:
                 return response

@@ -120,7 +120,8 @@ final class EpochRequester {
             presumedRunningUntil =
                     scheduler.nanoTime() + loop.current().nodeTimeout().toNanos();
             return reply.toBuilder()
-                    .setWaitingFor("node " + running.getNodeId() + " to reconnect to the gateway, for as long as "
+                    .setWaitingFor("the process that last served as node " + running.getNodeId()
+                            + " to reconnect to the gateway, for as long as "
                             + running.getHost() + " accepts connections on port " + running.getPort())
                     .build();
         }

@@ -74,9 +74,11 @@ public record EpochWait(
         if (toProbe.size() > MAX_PROBED) {
             return Optional.of(forReset("one of " + toProbe.size() + " expired members, which are too many to probe"));
         }
+        // After a restart at another address, the waiting node itself has the ID of the expired member.
         String member = toProbe.isEmpty()
                 ? "a member"
-                : "node " + toProbe.get(0).session().node();
+                : "the process that last served as node "
+                        + toProbe.get(0).session().node();
         return Optional.of(new EpochWait(Kind.PROBE, member + " to reconnect to the gateway", null, toProbe));
     }
 

@@ -63,12 +63,16 @@ class ExpiredMembersIT {
                 ClusterMember waiting = client.join(NodeDescription.of("10.0.0.2", 5000), new SessionListener() {});
                 assertWaitsFor(
                         waiting,
-                        "node 1 to reconnect to the gateway \\(\\d s left\\); .*reset-bootstrap \\S+ --force.*");
-                assertWaitsFor(waiting, "node 1 .* for as long as 127.0.0.1 accepts connections on port .*");
+                        "the process that last served as node 1 to reconnect to the gateway \\(\\d s left\\); .*reset-bootstrap \\S+ --force.*");
+                assertWaitsFor(
+                        waiting,
+                        "the process that last served as node 1 .* for as long as 127.0.0.1 accepts connections on port .*");
 
                 running.close();
                 // One failed probe may be due to a brief network fault.
-                assertWaitsFor(waiting, "node 1 to reconnect to the gateway \\(\\d s left\\); .*");
+                assertWaitsFor(
+                        waiting,
+                        "the process that last served as node 1 to reconnect to the gateway \\(\\d s left\\); .*");
 
                 assertThat(waiting.awaitStart(JvmSetup.TIMEOUT)).isEqualTo(new ClusterStart(2, true, false, List.of()));
             }
