@@ -100,17 +100,12 @@ public final class ChangeBroadcaster implements AutoCloseable {
                 new StreamGroup.Scope(viewer.access(), namespace),
                 scope -> new StreamGroup(
                         scope, viewer.facade(), timings.minEventInterval().toNanos(), ticker.read()));
-        EventStream stream = new EventStream(viewer.isValid(), closed -> {
-            group.leave(closed);
-            permit.close();
-        });
         try {
-            group.join(stream, !freshness.age().isZero());
+            return group.open(viewer.isValid(), permit::close, !freshness.age().isZero());
         } catch (RuntimeException | Error e) {
-            stream.close();
+            permit.close();
             throw e;
         }
-        return stream;
     }
 
     private synchronized List<EventStream> streams() {

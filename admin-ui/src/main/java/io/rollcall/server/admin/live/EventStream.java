@@ -38,7 +38,8 @@ final class EventStream implements WriteListener, AsyncListener {
     private byte @Nullable [] pendingEvent;
 
     /** @param onClose called exactly once, on the thread that closes the stream */
-    EventStream(BooleanSupplier isPermitted, Consumer<EventStream> onClose) {
+    EventStream(String firstEvent, BooleanSupplier isPermitted, Consumer<EventStream> onClose) {
+        this.firstEvent = firstEvent.getBytes(StandardCharsets.UTF_8);
         this.isPermitted = isPermitted;
         this.onClose = onClose;
     }
@@ -60,11 +61,6 @@ final class EventStream implements WriteListener, AsyncListener {
             output = async.getResponse().getOutputStream();
             output.setWriteListener(this);
         }
-    }
-
-    /** Sets the event that precedes all others. Must be called before {@link #start}. */
-    synchronized void beginWith(String event) {
-        firstEvent = event.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Sends an event, replacing any offered event that has not been sent yet. */

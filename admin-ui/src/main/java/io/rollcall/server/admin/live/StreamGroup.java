@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each event carries the sum of the revisions of the subscribed namespaces. The group keeps the latest summary of
  * each namespace, so it can update that sum without reading the unchanged namespaces.
  *
- * <p>Guarded by the lock of {@link ChangeBroadcaster}, except that {@link #leave} may be called without holding that
- * lock.
+ * <p>Guarded by the lock of {@link ChangeBroadcaster}, except that a stream that closes removes itself without that lock.
  */
 final class StreamGroup {
     private static final int MAX_NAMES_PER_EVENT = 50;
@@ -72,21 +72,21 @@ final class StreamGroup {
         return streams.isEmpty();
     }
 
-    void leave(EventStream stream) {
-        streams.remove(stream);
-    }
-
     /**
-     * Adds a stream to this group and sends it a "hello" event with the current revision of the subscribed namespaces.
+     * Creates a stream in this group. It begins with a "hello" event that has the revision of the subscribed namespaces.
      */
-    void join(EventStream stream, boolean isStale) {
+    EventStream open(BooleanSupplier isPermitted, Runnable onClose, boolean isStale) {
         List<NamespaceSummary> followed = scope.namespace()
                 .map(name -> gateway.summary(name).stream().toList())
                 .orElseGet(gateway::namespaces);
         followed.forEach(summary -> updateSummary(summary.name(), summary));
         hasBanner |= isStale;
+        EventStream stream = new EventStream(SseEvents.event("hello", revision), isPermitted, closed -> {
+            streams.remove(closed);
+            onClose.run();
+        });
         streams.add(stream);
-        stream.beginWith(SseEvents.event("hello", revision));
+        return stream;
     }
 
     /**

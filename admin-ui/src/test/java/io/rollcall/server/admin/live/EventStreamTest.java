@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class EventStreamTest {
     @Test
     void eventsOfferedBeforeTheResponseStarts_replaceEachOther_butNotTheFirstEvent() throws IOException {
-        EventStream stream = new EventStream(() -> true, closed -> {});
-        stream.beginWith("hello\n");
+        EventStream stream = new EventStream("hello\n", () -> true, closed -> {});
         stream.offer("older\n");
         stream.offer("newer\n");
 
