@@ -11,7 +11,6 @@ import io.rollcall.server.admin.viewer.Viewer;
  */
 public record NamespaceTabs(String name, boolean isManaged, String current) {
 
-    /** @param shown the namespace as it was before the content was read, so that the page misses no later change */
     public static View view(Viewer viewer, NamespaceSummary shown, String tab, ApiEquivalent api, Part... content) {
         String name = shown.name();
         boolean isManaged = viewer.facade().enrollment().namespace(name).isPresent();

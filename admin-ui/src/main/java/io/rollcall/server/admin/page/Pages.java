@@ -5,6 +5,7 @@ import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -60,8 +61,13 @@ public final class Pages {
         if (RefreshHandler.isRefresh(ctx)) {
             refreshes.respond(ctx, () -> render(Viewer.of(ctx).facade(), view.get()));
         } else {
+            RefreshHandler.RenderKey key = refreshes.key(ctx);
             View page = view.get();
             RenderedView rendered = render(Viewer.of(ctx).facade(), page);
+            // The response to a form can contain the user's input, so it must not be shared.
+            if (ctx.method().equals(HandlerType.GET)) {
+                refreshes.cache(key, rendered);
+            }
             Map<String, Object> parameters = new HashMap<>();
             parameters.put("layout", layout(ctx, page.title(), page.active(), page.events()));
             parameters.put("navigation", rendered.navigation().content());

@@ -62,7 +62,7 @@ final class RefreshHandler {
      * The cache key of a rendered page: the user's roles, the path with its query string, and the tick (the count of
      * refresh signals so far).
      */
-    private record RenderKey(RoleBindings access, String url, long tick) {}
+    record RenderKey(RoleBindings access, String url, long tick) {}
 
     /**
      * The cache key of a compressed response: the key of the rendered page, and the hashes of the page sections that
@@ -75,9 +75,22 @@ final class RefreshHandler {
         return ctx.method().equals(HandlerType.GET) && "true".equals(ctx.header("HX-Request"));
     }
 
-    void respond(Context ctx, Supplier<RenderedView> view) {
+    /** Returns the key of the requested page. It must be read before the page's content. */
+    RenderKey key(Context ctx) {
         RoleBindings access = Viewer.of(ctx).access();
-        RenderKey renderKey = new RenderKey(access, ctx.path() + "?" + ctx.queryString(), tick.applyAsLong(access));
+        return new RenderKey(access, ctx.path() + "?" + ctx.queryString(), tick.applyAsLong(access));
+    }
+
+    /**
+     * Caches the rendering of a full page load. Every page refreshes as soon as its event stream opens, and that refresh
+     * should neither render the page again nor return an older rendering.
+     */
+    void cache(RenderKey key, RenderedView view) {
+        rendered.put(key, view);
+    }
+
+    void respond(Context ctx, Supplier<RenderedView> view) {
+        RenderKey renderKey = key(ctx);
         String shown = ctx.header(SHOWN_PARTS_HEADER);
         Set<String> hashes = shown == null ? Set.of() : Set.copyOf(List.of(shown.split(" ")));
         List<RenderedPart> changed = rendered.get(renderKey, key -> view.get()).without(hashes);

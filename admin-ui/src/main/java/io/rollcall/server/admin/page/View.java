@@ -19,10 +19,7 @@ public record View(String title, String active, String events, long revision, Ap
         parts = List.copyOf(parts);
     }
 
-    /**
-     * Creates a page that refreshes when any of the namespaces changes. Its revision is the sum of their revisions.
-     * Read them before the page's content, or the browser may take outdated content to be current.
-     */
+    /** Creates a page that refreshes when any of the namespaces changes. Its revision is the sum of their revisions. */
     public static View ofAll(
             List<NamespaceSummary> namespaces, String title, String active, ApiEquivalent api, Part... parts) {
         long revision =

@@ -15,7 +15,6 @@ let filtered = false; // True if the filter has changed since the last refresh. 
 let disconnectedAt; // The time at which the event stream was lost, or undefined while it is connected.
 
 const clock = (date) => date.toLocaleTimeString('en-GB', { hour12: false });
-const revision = () => document.getElementById('revision').dataset.revision;
 const shownParts = () => [...document.querySelectorAll('[data-hash]')].map((part) => part.dataset.hash).join(' ');
 
 function show(state, text) {
@@ -61,14 +60,9 @@ async function refresh() {
 function connect() {
   source = new EventSource(content.dataset.events);
   source.addEventListener('open', () => {
-    const isReconnect = disconnectedAt;
     disconnectedAt = undefined;
-    showState();
-    if (isReconnect) refresh();
-  });
-  source.addEventListener('hello', (event) => {
-    // The "hello" event has the current revision. Refresh if the data has changed since this page was rendered.
-    if (String(JSON.parse(event.data).revision) !== revision()) refresh();
+    // The stream signals only later changes. Comparing revisions would miss an earlier enrollment, refusal or alarm.
+    refresh();
   });
   source.addEventListener('changed', refresh);
   source.addEventListener('age', refresh);
@@ -114,10 +108,7 @@ pause.addEventListener('click', () => {
 });
 addEventListener('pagehide', () => source.close());
 addEventListener('pageshow', (event) => {
-  if (event.persisted) {
-    connect();
-    refresh();
-  }
+  if (event.persisted) connect();
 });
 
 // The response to a form names the URL from which it refreshes. A reload then does not submit the form again.

@@ -195,6 +195,16 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void theInputOfARefusedForm_isNotInAnotherUsersRefresh() throws IOException {
+        Browser other = fixture.signedIn();
+        fixture.awaitAnnounced(admin, "files");
+        assertResponse(submit(admin, "/connect", "uses", "a-private-typo"), 422, "value=\"a-private-typo\"");
+        assertThat(other.get("/connect", "HX-Request", "true").body())
+                .contains("Create join token")
+                .doesNotContain("a-private-typo");
+    }
+
+    @Test
     void theTokenForm_acceptsEachKindOfIdentity_andExplainsInvalidOptions() {
         assertResponse(submit(admin, "/connect", "identity", "3", "uses", "2"), 422, "only once", "value=\"3\"");
         assertResponse(submit(admin, "/connect", "uses", "many"), 422, "invalid number of uses");

@@ -350,7 +350,7 @@ public final class GatewayFixture implements AutoCloseable {
     }
 
     /** Waits until the console has announced all earlier changes. Registers a node in {@code spare} to find out. */
-    void awaitAnnounced(Browser admin, String spare) throws IOException {
+    public void awaitAnnounced(Browser admin, String spare) throws IOException {
         audit.records();
         try (Browser.Stream stream = admin.events("/api/v1/namespaces/" + spare + "/events")) {
             Waiting.await().until(() -> stream.lines().contains("event: hello"));

@@ -91,6 +91,17 @@ class NodePagesTest extends GatewayConsoleTest {
                 .contains("3.0 s ago");
     }
 
+    @Test
+    void refresh_afterAPageLoad_reusesThatRendering() throws IOException {
+        fixture.register("alpha", 7, nodes(3));
+        fixture.awaitAnnounced(browser, "beta");
+        assertThat(fragment("/namespaces/alpha")).doesNotContain("3.0 s ago");
+        fixture.gateway.passSeconds(3);
+        assertThat(browser.get("/namespaces/alpha").body()).contains("3.0 s ago");
+        fixture.gateway.passSeconds(1);
+        assertThat(fragment("/namespaces/alpha")).contains("3.0 s ago");
+    }
+
     /**
      * When a page refreshes, the browser uses the Shown-Parts header to list the page sections that are already on
      * screen. Verifies that the response omits those sections. The test runs with and without gzip, because compressed
@@ -135,7 +146,9 @@ class NodePagesTest extends GatewayConsoleTest {
     void charts_appearWithTheFirstNode_beforeItIsSampled() {
         assertThat(browser.get("/namespaces/alpha").body()).doesNotContain("Joins and leaves");
         fixture.register("alpha", 7, nodes(1));
-        assertThat(fragment("/namespaces/alpha")).contains("Joins and leaves").doesNotContain("NaN");
+        assertThat(browser.get("/namespaces/alpha").body())
+                .contains("Joins and leaves")
+                .doesNotContain("NaN");
     }
 
     @Test

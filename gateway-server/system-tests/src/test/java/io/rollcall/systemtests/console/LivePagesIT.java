@@ -4,7 +4,9 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static io.rollcall.systemtests.console.PageChecks.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.server.admin.FakeOidcProvider;
@@ -13,6 +15,7 @@ import io.rollcall.server.admin.TestNode;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -53,6 +56,23 @@ class LivePagesIT extends ChromiumIT {
         assertThat(page.locator("#namespaces-list")).containsText("6 active");
         assertThat(page.locator("#ns-alpha")).isFocused();
         assertThat(BROWSER.errors()).isEmpty();
+    }
+
+    /** A refusal changes no revision, and a namespace without nodes causes no periodic refreshes. */
+    @Test
+    void aRefusalBeforeTheEventStreamOpens_appearsWithoutAReload() throws IOException {
+        Page page = signedIn(ColorScheme.LIGHT, 1440);
+        List<Route> held = new ArrayList<>();
+        page.route("**/api/v1/namespaces/alpha/events", held::add);
+        page.navigate(url("/namespaces/alpha/events"));
+        page.waitForCondition(() -> !held.isEmpty());
+
+        fixture.callWithExpiredToken("alpha", 1);
+        fixture.awaitAnnounced(fixture.signedIn(), "orders-raft");
+        Locator refusal = page.locator("a[href='/events/" + fixture.eventId("kind=refusal") + "']");
+        assertThat(refusal).hasCount(0);
+        held.get(0).resume();
+        assertThat(refusal).isVisible();
     }
 
     @Test
