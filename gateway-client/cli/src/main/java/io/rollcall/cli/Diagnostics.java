@@ -177,7 +177,7 @@ final class Diagnostics implements AutoCloseable {
         }
     }
 
-    private Finding tls() {
+    Finding tls() {
         Instant before = Instant.now();
         Health health;
         try {

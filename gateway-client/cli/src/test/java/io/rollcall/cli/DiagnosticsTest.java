@@ -2,25 +2,37 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Metadata;
+import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import io.rollcall.cli.Diagnostics.Finding;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HealthCheckRequest;
+import io.rollcall.v1.HealthCheckResponse;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the checks of {@code doctor} against a fake gateway. */
 class DiagnosticsTest {
@@ -51,6 +63,53 @@ class DiagnosticsTest {
 
             assertThat(steps.get(steps.size() - 1).get().message()).contains("was registered in epoch 2");
             assertThat(member.stats().bootstrapped()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void aGatewayClockThatIsAnHourOff_isAWarning(int hours) throws IOException {
+        Finding finding = tlsCheck(() -> Instant.now().plus(Duration.ofHours(hours)));
+        assertThat(finding.isWarning()).isTrue();
+        assertThat(finding.message()).containsPattern("clock differs from this machine's by at least 3[56]\\d\\d s");
+    }
+
+    @Test
+    @Tag("long")
+    void aSlowCall_isNotReportedAsClockSkew() throws IOException {
+        Finding finding = tlsCheck(() -> {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(3));
+            return Instant.now();
+        });
+        assertThat(finding.message()).endsWith("is healthy");
+    }
+
+    private static Finding tlsCheck(InstantSource gatewayClock) throws IOException {
+        var service = new GatewayServiceGrpc.GatewayServiceImplBase() {
+            @Override
+            public void healthCheck(HealthCheckRequest request, StreamObserver<HealthCheckResponse> reply) {
+                reply.onNext(HealthCheckResponse.newBuilder()
+                        .setStatus("healthy")
+                        .setTimestamp(gatewayClock.millis() / 1e3)
+                        .build());
+                reply.onCompleted();
+            }
+        };
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(service)
+                .build()
+                .start();
+        String target = "127.0.0.1:" + server.getPort();
+        GatewayClient client = GatewayClient.builder()
+                .target(target)
+                .plaintextForTests(7)
+                .deadline(Duration.ofMinutes(1))
+                .build();
+        try (Diagnostics diagnostics =
+                new Diagnostics(target, NodeCredentials.fromDirectory(Path.of("unused")), client)) {
+            return diagnostics.tls();
+        } finally {
+            server.shutdownNow();
         }
     }
 

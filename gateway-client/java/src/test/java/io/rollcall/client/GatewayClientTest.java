@@ -275,11 +275,7 @@ class GatewayClientTest {
         }
     }
 
-    /**
-     * Verifies that calls succeed as soon as the gateway is back after an outage. The test tolerates a few failed
-     * calls, because a connection attempt may still be in progress when the gateway comes back. If gRPC's reconnect
-     * backoff applied, every call would fail for at least a second.
-     */
+    /** If gRPC's reconnect backoff applied, every call would fail for at least a second after the gateway returns. */
     @Tag("long")
     @RepeatedTest(20)
     void call_afterALongOutage_connectsImmediately() throws Exception {
@@ -290,25 +286,9 @@ class GatewayClientTest {
                 assertThatThrownBy(client::stats).isInstanceOf(GatewayException.class);
             }
             try (FakeGateway successor = FakeGateway.startAt(gateway.port())) {
-                int refused = 0;
-                while (!callSucceeds(client)) {
-                    refused++;
-                    assertThat(refused).isLessThan(10);
-                    // Give gRPC's threads time to finish the pending connection attempt. Ten such sleeps total 200 ms,
-                    // which is still well below gRPC's one-second backoff.
-                    Thread.sleep(20);
-                }
+                assertThat(client.stats().total()).isZero();
                 assertThat(successor.isRegistered(7)).isFalse();
             }
-        }
-    }
-
-    private static boolean callSucceeds(GatewayClient client) {
-        try {
-            return client.stats().total() == 0;
-        } catch (GatewayException e) {
-            assertThat(e.code()).isEqualTo("UNAVAILABLE");
-            return false;
         }
     }
 

@@ -69,6 +69,12 @@ class RecoverySimulationTest {
         assertThat(one.advance(Map.of(2, valid))).isEmpty();
     }
 
+    @Test
+    void s2_aMissingMember_blocksTheRecovery_andTheAdviceWarnsOfDataLoss() {
+        Recovery one = new Recovery(1, new MemberList(List.of(1, 2)), 5, new SplittableRandom(1));
+        assertThat(one.advance(Map.of()).orElseThrow()).contains("node 2 to return", "loses the writes");
+    }
+
     /** The simulation needs more seeds than the default run has to find a violation of this rule. */
     @Test
     void s2_aMemberThatWasBlocked_neverRestoresItsOldQuorum() {
