@@ -86,7 +86,7 @@ final class EnrollmentWriter {
         } finally {
             Files.delete(temporary);
         }
-        DurableFiles.syncDirectory(path);
+        DurableFiles.forceDirectory(path);
     }
 
     private static String generateKey() {
@@ -117,7 +117,7 @@ final class EnrollmentWriter {
                 removeDanglingLinks();
                 throw e;
             }
-            DurableFiles.syncDirectory(path);
+            DurableFiles.forceDirectory(path);
             deleteOlderThan(issued, List.of(previous, path.resolve(Files.readSymbolicLink(current))));
         } catch (IOException | UnsupportedOperationException e) {
             throw unwritable(e);
@@ -132,7 +132,7 @@ final class EnrollmentWriter {
         boolean isGroupWritable =
                 isSharedWithGroup() && Files.getPosixFilePermissions(path).containsAll(mode("----w----"));
         Files.setPosixFilePermissions(issued, mode(isGroupWritable ? "rwxrwxr-x" : "rwxr-xr-x"));
-        DurableFiles.syncDirectory(issued);
+        DurableFiles.forceDirectory(issued);
         for (String name : files.keySet()) {
             try {
                 Files.createSymbolicLink(path.resolve(name), Path.of(CURRENT, name));

@@ -84,7 +84,7 @@ public final class EpochFile {
     public void delete() {
         try {
             if (Files.deleteIfExists(file)) {
-                DurableFiles.syncDirectory(file.resolveSibling("."));
+                DurableFiles.forceParentDirectory(file);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + file + ": " + e, e);
@@ -115,7 +115,7 @@ public final class EpochFile {
                 "epoch=" + content.epoch() + " state=" + content.state().name().toLowerCase(Locale.ROOT) + "\n";
         try {
             Files.createDirectories(file.getParent());
-            DurableFiles.replace(file, line);
+            DurableFiles.write(file, line.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file + ": " + e, e);
         }

@@ -1,8 +1,9 @@
 package io.rollcall.server.admin.accounts;
 
+import io.rollcall.file.DurableFiles;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
-import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.store.records.WriteConflictException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -95,7 +96,7 @@ final class FirstAdministrator {
 
     private void issuePassword(Accounts accounts, SecureRandom random) throws IOException {
         String password = OneTimePassword.generate(random);
-        DurableFiles.write(pendingFile, (password + "\n").getBytes(StandardCharsets.UTF_8));
+        OwnerOnly.write(pendingFile, (password + "\n").getBytes(StandardCharsets.UTF_8));
         accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(password), location(), List.of());
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.accounts;
 
-import io.rollcall.server.store.DurableFiles;
+import io.rollcall.file.DurableFiles;
+import io.rollcall.server.base.system.OwnerOnly;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ public final class ResetRequest {
     public String submit(SecureRandom random) throws IOException {
         String password = OneTimePassword.generate(random);
         Files.deleteIfExists(failureFile);
-        DurableFiles.write(requestFile, (OneTimePassword.hash(password) + "\n").getBytes(StandardCharsets.UTF_8));
+        OwnerOnly.write(requestFile, (OneTimePassword.hash(password) + "\n").getBytes(StandardCharsets.UTF_8));
         return password;
     }
 
@@ -63,7 +64,7 @@ public final class ResetRequest {
             return;
         }
         if (failure.isPresent()) {
-            DurableFiles.write(failureFile, (failure.get() + "\n").getBytes(StandardCharsets.UTF_8));
+            OwnerOnly.write(failureFile, (failure.get() + "\n").getBytes(StandardCharsets.UTF_8));
         }
         Files.deleteIfExists(requestFile);
         DurableFiles.forceParentDirectory(requestFile);

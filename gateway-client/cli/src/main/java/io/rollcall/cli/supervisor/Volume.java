@@ -7,6 +7,7 @@ import io.rollcall.client.EpochFile;
 import io.rollcall.file.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -143,7 +144,7 @@ public final class Volume implements AutoCloseable {
     /** Replaces the value atomically and durably, unless it is unchanged. */
     void write(Entry entry, String value) throws IOException {
         if (!value.equals(read(entry))) {
-            DurableFiles.replace(file(entry), value);
+            DurableFiles.write(file(entry), value.getBytes(StandardCharsets.UTF_8));
         }
     }
 

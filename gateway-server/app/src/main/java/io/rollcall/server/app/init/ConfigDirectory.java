@@ -1,8 +1,8 @@
 package io.rollcall.server.app.init;
 
+import io.rollcall.file.DurableFiles;
 import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.OwnerOnly;
-import io.rollcall.server.store.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -2,6 +2,7 @@ package io.rollcall.server.app.init;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.rollcall.file.DurableFiles;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
@@ -15,7 +16,7 @@ import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.PublicAddress;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.FileFailure;
-import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.tenant.state.MasterKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -146,7 +147,7 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                 throw new IOException(configFile + " cannot be edited; start each setting on its own line");
             }
             DurableFiles.force(copy);
-            DurableFiles.write(admin, adminJson(url, ca, token).getBytes(StandardCharsets.UTF_8));
+            OwnerOnly.write(admin, adminJson(url, ca, token).getBytes(StandardCharsets.UTF_8));
             DurableFiles.replace(copy, target);
         } catch (FileSystemException e) {
             throw new IOException(

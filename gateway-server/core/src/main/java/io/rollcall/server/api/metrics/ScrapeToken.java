@@ -1,9 +1,9 @@
 package io.rollcall.server.api.metrics;
 
 import io.rollcall.server.access.https.BearerHeader;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.base.system.SmallFile;
 import io.rollcall.server.store.DataDirectory;
-import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -54,7 +54,7 @@ public final class ScrapeToken {
         String fromFile = Files.exists(file) ? read(file) : null;
         String token = synchronize(store, fromFile, random);
         if (fromFile == null) {
-            DurableFiles.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
+            OwnerOnly.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
         }
         return new ScrapeToken(() -> token, isApiToken);
     }

@@ -1,6 +1,7 @@
 package io.rollcall.server.base.system;
 
 import com.google.common.collect.Sets;
+import io.rollcall.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
@@ -41,6 +42,11 @@ public final class OwnerOnly {
         } catch (FileAlreadyExistsException e) {
             restrict(file);
         }
+    }
+
+    /** Atomically and durably creates or replaces a file. Only one thread or process may write it at a time. */
+    public static void write(Path file, byte[] content) throws IOException {
+        DurableFiles.write(file, content, file());
     }
 
     /** Creates a directory, and its parents, if it does not exist. */

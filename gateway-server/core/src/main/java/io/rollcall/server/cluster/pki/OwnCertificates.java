@@ -9,10 +9,10 @@ import io.rollcall.server.base.config.PublicAddress;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.reload.FileWatch;
 import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.LocalNetwork;
-import io.rollcall.server.store.DurableFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +113,7 @@ public final class OwnCertificates {
     private void write(String name, String pem) throws IOException {
         Path file = startupConfig.get(Setting.DATA_DIR).resolve(name);
         try {
-            DurableFiles.write(file, pem.getBytes(StandardCharsets.US_ASCII));
+            OwnerOnly.write(file, pem.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             String remedy = "check that the disk has free space and that the gateway's user can write to data-dir";
             throw new IOException(file + " " + FileFailure.describe("cannot be written", e, remedy), e);

@@ -1,6 +1,6 @@
 package io.rollcall.server.store.audit;
 
-import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
@@ -32,7 +32,7 @@ record HeadFile(String database, ChainHead head) {
     }
 
     void write(Path dataDir) throws IOException {
-        DurableFiles.write(
+        OwnerOnly.write(
                 dataDir.resolve(AuditDatabase.HEAD_FILE),
                 (database + " " + head + "\n").getBytes(StandardCharsets.UTF_8));
     }

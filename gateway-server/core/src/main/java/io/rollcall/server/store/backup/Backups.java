@@ -4,8 +4,8 @@ import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.store.DataDirectory;
-import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.RestoreRecord;
@@ -84,7 +84,7 @@ public final class Backups implements Closeable {
         BackupContent content = read();
         byte[] archive = BackupArchive.write(content, random);
         try {
-            DurableFiles.write(file, archive);
+            OwnerOnly.write(file, archive);
         } catch (IOException e) {
             String remedy = "check that its directory exists, is writable and has free space";
             throw new IOException(file + " " + FileFailure.describe("cannot be written", e, remedy), e);

@@ -1,7 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.sqlite.SqliteStore;
@@ -143,6 +143,6 @@ public final class SeenRevision {
 
     private static <T> void write(Path file, Row<T> row, T value) throws IOException {
         String text = ChecksummedValue.write(row, "", 0, value).toStringUtf8() + "\n";
-        DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
+        OwnerOnly.write(file, text.getBytes(StandardCharsets.UTF_8));
     }
 }

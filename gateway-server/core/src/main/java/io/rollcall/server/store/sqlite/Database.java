@@ -1,6 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.store.DurableFiles;
+import io.rollcall.file.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
