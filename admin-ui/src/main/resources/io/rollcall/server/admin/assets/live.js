@@ -79,8 +79,9 @@ function connect() {
 }
 
 // A 404 means that the item on this page was removed or is no longer accessible. Reload to show the error page.
+// A reload would lose a new join token, however, and another gateway of a cluster may not know that token yet.
 document.body.addEventListener('htmx:responseError', (event) => {
-  if (event.detail.xhr.status === 404) location.reload();
+  if (event.detail.xhr.status === 404 && !content.querySelector('.join-command')) location.reload();
 });
 // A refresh replaces <details> elements, so remember which ones the user opened or closed and restore that state.
 const isOpenById = new Map();

@@ -187,6 +187,8 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertThat(created.headers().firstValue("Cache-Control")).hasValue("no-store");
         assertThat(fixture.audit.entries()).noneMatch(entry -> entry.contains(secret));
         for (String path : List.of("/connect", "/connect?namespace=alpha&token=" + id, TOKENS)) {
+            // The page load replaces the cached rendering, so inspect the cache before and after it.
+            assertThat(admin.get(path, "HX-Request", "true").body()).doesNotContain(secret, csrf);
             assertThat(admin.get(path).body()).contains("alpha").doesNotContain(secret);
             assertThat(admin.get(path, "HX-Request", "true").body())
                     .contains("alpha")

@@ -143,12 +143,11 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
-    void charts_appearWithTheFirstNode_beforeItIsSampled() {
+    void charts_appearWithTheFirstNode_beforeItIsSampled() throws IOException {
         assertThat(browser.get("/namespaces/alpha").body()).doesNotContain("Joins and leaves");
         fixture.register("alpha", 7, nodes(1));
-        assertThat(browser.get("/namespaces/alpha").body())
-                .contains("Joins and leaves")
-                .doesNotContain("NaN");
+        fixture.awaitAnnounced(browser, "beta");
+        assertThat(fragment("/namespaces/alpha")).contains("Joins and leaves").doesNotContain("NaN");
     }
 
     @Test

@@ -86,6 +86,7 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.register("beta", 1, nodes(1_000, 1));
         String page = browser.get("/").body();
         assertThat(page.getBytes(StandardCharsets.UTF_8)).hasSizeLessThan(200_000);
+        browser.get("/"); // This replaces the cached rendering, so that the refresh compares two renderings.
         assertThat(refresh(page)).doesNotContain("overview-map", "overview-cells", "id=\"nav\"");
 
         fixture.join("beta", TestNode.node(1_001));

@@ -11,6 +11,7 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.server.admin.FakeOidcProvider;
 import io.rollcall.server.admin.GatewayFixture;
+import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
@@ -73,6 +74,25 @@ class LivePagesIT extends ChromiumIT {
         assertThat(refusal).hasCount(0);
         held.get(0).resume();
         assertThat(refusal).isVisible();
+    }
+
+    @Test
+    @Tag("long")
+    void aNewJoinToken_staysOnScreen_whileAnotherGatewayDoesNotKnowIt() throws Exception {
+        fixture.close();
+        fixture = GatewayFixture.with(directory, NAMESPACES, TestEnrollment.options(directory));
+        new TestEnrollment(fixture).create("managed");
+        Page page = open(ColorScheme.LIGHT, 1440, "/connect?namespace=managed");
+        Pattern progress = Pattern.compile("&token=");
+        page.route(
+                progress,
+                route -> route.fulfill(new Route.FulfillOptions().setStatus(404)),
+                new Page.RouteOptions().setTimes(1));
+        page.waitForResponse(progress, () -> page.click("#create"));
+
+        fixture.join("alpha", TestNode.node(1));
+        assertThat(page.getByTestId("revision")).hasText("1");
+        assertThat(page.getByTestId("command")).containsText("rollcall enroll");
     }
 
     @Test
