@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each event carries the sum of the revisions of the subscribed namespaces. The group keeps the latest summary of
  * each namespace, so it can update that sum without reading the unchanged namespaces.
  *
- * <p>Guarded by the lock of {@link ChangeBroadcaster}, except that a stream that closes removes itself without that lock.
+ * <p>Guarded by the lock of {@link ChangeBroadcaster}, but a closing stream removes itself without that lock.
  */
 final class StreamGroup {
     private static final int MAX_NAMES_PER_EVENT = 50;
@@ -73,7 +73,7 @@ final class StreamGroup {
     }
 
     /**
-     * Creates a stream in this group. It begins with a "hello" event that has the revision of the subscribed namespaces.
+     * Creates a stream in this group. Its first event is "hello", with the revision of the subscribed namespaces.
      */
     EventStream open(BooleanSupplier isPermitted, Runnable onClose, boolean isStale) {
         List<NamespaceSummary> followed = scope.namespace()

@@ -82,8 +82,8 @@ final class RefreshHandler {
     }
 
     /**
-     * Caches the rendering of a full page load. Every page refreshes as soon as its event stream opens, and that refresh
-     * should neither render the page again nor return an older rendering.
+     * Caches the rendering of a full page load. Every page refreshes as soon as its event stream opens, and that
+     * refresh should neither render the page again nor return an older rendering.
      */
     void cache(RenderKey key, RenderedView view) {
         rendered.put(key, view);
