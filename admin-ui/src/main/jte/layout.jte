@@ -13,7 +13,8 @@
     <script type="module" src="${layout.assets().path("keys.js")}"></script>
     <script type="module" src="${layout.assets().path("copy.js")}"></script>
     @if(layout.live())
-        <meta name="htmx-config" content='{"allowEval":false,"includeIndicatorStyles":false,"selfRequestsOnly":true,"historyCacheSize":0}'>
+        <%-- By default, htmx 2 copies the style attribute of a replaced element, which the Content Security Policy forbids. --%>
+        <meta name="htmx-config" content='{"allowEval":false,"attributesToSettle":[],"includeIndicatorStyles":false,"selfRequestsOnly":true,"historyCacheSize":0}'>
         <script src="${layout.assets().path("htmx.js")}" defer></script>
         <script type="module" src="${layout.assets().path("live.js")}"></script>
         <script type="module" src="${layout.assets().path("filter.js")}"></script>

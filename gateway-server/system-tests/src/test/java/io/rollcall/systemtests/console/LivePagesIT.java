@@ -59,6 +59,18 @@ class LivePagesIT extends ChromiumIT {
         assertThat(BROWSER.errors()).isEmpty();
     }
 
+    /** Browser extensions set such styles, and so does Playwright, to hide the caret during a screenshot. */
+    @Test
+    void aRefresh_ofAnElementThatAScriptHasStyled_violatesNoContentSecurityPolicy() throws IOException {
+        fixture.register("alpha", 41, List.of(TestNode.leader(1)));
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces");
+        page.locator("#ns-alpha").evaluate("link => link.style.color = 'red'");
+
+        fixture.join("alpha", TestNode.node(2));
+        assertThat(page.locator("#namespaces-list")).containsText("2 active");
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+
     /** A refusal changes no revision, and a namespace without nodes causes no periodic refreshes. */
     @Test
     void aRefusalBeforeTheEventStreamOpens_appearsWithoutAReload() throws IOException {
