@@ -81,6 +81,21 @@ def eventually(condition: Callable[[], object], description: str, seconds: float
         time.sleep(0.02)
 
 
+def reserve_ports(count: int = 1) -> int:
+    """Returns the first of up to 99 consecutive free ports, which no other test receives until this process exits.
+
+    The ports are below the ephemeral range, so the kernel does not assign them while their server is down. As in
+    TestPorts.java, a process owns a block of 100 ports while it listens on the first of them.
+    """
+    for block in range(11_000, 27_000, 100):
+        with contextlib.suppress(OSError):
+            atexit.register(socket.create_server(("127.0.0.1", block)).close)
+            for port in range(block + 1, block + 1 + count):
+                socket.create_server(("127.0.0.1", port)).close()
+            return block + 1
+    raise AssertionError("all blocks of test ports are taken")
+
+
 def code_blocks(page: Path, heading: str) -> List[str]:
     """Returns the contents of the code blocks under a heading."""
     section = re.split(r"^## ", page.read_text(), flags=re.MULTILINE)
@@ -164,7 +179,7 @@ class Gateway:
             *("--console-port", "0"),
             *options,
         ]
-        self.port = 0
+        self.port = reserve_ports()
         self.start()
 
     def start(self) -> None:
@@ -199,7 +214,6 @@ class Gateway:
         except AssertionError:
             self.kill()
             raise
-        self.port = int(self._ready["port"])
         self.console_port = int(self._ready["console"])
         self.enroll_port = int(self._ready["enroll"] or 0)
 
@@ -218,7 +232,7 @@ class Gateway:
                 self._output.append(line.rstrip())
                 logging.getLogger("gateway").info(line.rstrip())
                 self._ready = self._ready or re.match(
-                    r"Gateway ready: nodes \S+:(?P<port>\d+), console \S+:(?P<console>\d+)"
+                    r"Gateway ready: nodes \S+:\d+, console \S+:(?P<console>\d+)"
                     r"(.*, enrollment \S+:(?P<enroll>\d+))?",
                     line,
                 )

@@ -4,7 +4,6 @@ import contextlib
 import json
 import logging
 import os
-import random
 import re
 import runpy
 import socket
@@ -18,23 +17,10 @@ from importlib.util import find_spec
 from pathlib import Path
 from unittest import mock
 
-from harness import ROOT, TIMEOUT, GatewayCase, eventually, long_form
+from harness import ROOT, TIMEOUT, GatewayCase, eventually, long_form, reserve_ports
 
 EXAMPLE = ROOT / "gateway-client" / "examples" / "gossip-learning"
 NODE_IDS = range(4)
-
-
-def free_ports(count):
-    """Returns the first of some consecutive free ports.
-
-    The ports are below the ephemeral range, so that no connection occupies one while its node is down.
-    """
-    for first in random.sample(range(10_000, 20_000, count), 100):
-        with contextlib.suppress(OSError), contextlib.ExitStack() as sockets:
-            for port in range(first, first + count):
-                sockets.enter_context(socket.create_server(("127.0.0.1", port)))
-            return first
-    raise AssertionError("found no free ports")
 
 
 @unittest.skipUnless(
@@ -46,7 +32,7 @@ class GossipLearningTest(GatewayCase):
         super().setUp()
         self.gateway = self.shared()
         self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
-        self.first_port = free_ports(2 * len(NODE_IDS))
+        self.first_port = reserve_ports(2 * len(NODE_IDS))
         self.running = {}
         self.addCleanup(lambda: self.kill_nodes(*self.running))
 
@@ -193,7 +179,7 @@ class GossipLearningTest(GatewayCase):
         issue = [str(ROOT / "scripts" / "dev-certs"), str(self.files.certs), f"--namespace={self.namespace}:1-5"]
         subprocess.run(issue, check=True, stdout=subprocess.DEVNULL)
         command = [sys.executable, "-B", str(EXAMPLE / "run.py"), str(self.files.certs / self.namespace)]
-        command += [f"--gateway={self.gateway.target}", f"--state={self.directory}", f"--port={free_ports(10)}"]
+        command += [f"--gateway={self.gateway.target}", f"--state={self.directory}", f"--port={reserve_ports(10)}"]
         operator = self.operator(self.gateway)
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
             try:

@@ -13,7 +13,7 @@ import traceback
 from unittest import mock
 
 from fake_enrollment import with_addresses
-from harness import TIMEOUT, GatewayCase, eventually, long_form, needs, untrusted_files
+from harness import TIMEOUT, GatewayCase, eventually, long_form, needs, reserve_ports, untrusted_files
 from rollcall import GatewayClient, GatewayError, enroll
 from test_enrollment_faults import FakeEnrollmentCase
 from test_renewal import make_due
@@ -109,8 +109,7 @@ class ProxiedGatewayTest(GatewayCase):
     @contextlib.contextmanager
     def tinyproxy(self):
         """Yields the proxy's log. Meanwhile, only the proxy can resolve the gateway's name."""
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
+        port = reserve_ports()
         config, log = (self.files.directory / f"tinyproxy.{suffix}" for suffix in ("conf", "log"))
         config.write_text(f'Port {port}\nListen 127.0.0.1\nBasicAuth ana secret\nLogFile "{log}"\nTimeout 600\n')
         process = subprocess.Popen(["tinyproxy", "-d", "-c", config])

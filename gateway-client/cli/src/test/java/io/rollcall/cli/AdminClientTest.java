@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,8 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the failures that need no gateway. {@code AdminApiIT} tests the others. */
 class AdminClientTest {
-
     private static final String VALID = "{\"url\": \"https://example.org:8443\", \"token\": \"rollcall_secret\"}";
+
+    @AutoClose
+    private final Socket reservation = new Socket();
 
     @TempDir
     private Path dir;
@@ -65,10 +69,10 @@ class AdminClientTest {
     @Test
     void aRefusedConnection_isRetried_butAnOpenedOneIsNot() throws Exception {
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, loopback)) {
-            port = free.getLocalPort();
-        }
+        // A bound socket refuses connections, and keeps the kernel from assigning the port to another test.
+        reservation.setReuseAddress(true);
+        reservation.bind(new InetSocketAddress(loopback, 0));
+        int port = reservation.getLocalPort();
         AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), null, "token");
         AtomicInteger pauses = new AtomicInteger();
         assertThatThrownBy(() -> new AdminClient(file, pauses::set, new Output()).get("/namespaces"))

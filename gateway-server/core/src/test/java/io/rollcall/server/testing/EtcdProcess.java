@@ -2,9 +2,7 @@ package io.rollcall.server.testing;
 
 import io.rollcall.net.HostPort;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A real etcd cluster (Debian's {@code etcd-server}) of one or more members on free local ports. The cluster uses TLS
@@ -161,15 +160,15 @@ public final class EtcdProcess implements AutoCloseable {
     private static EtcdProcess start(
             Path directory, int count, String scheme, String host, List<String> options, List<String> ctlOptions)
             throws IOException {
-        List<Integer> ports = freePorts(2 * count); // Allocate all ports in one call so that they are distinct.
-        List<Integer> peerPorts = ports.subList(0, count);
-        List<Integer> clients = ports.subList(count, 2 * count);
+        List<Integer> peerPorts =
+                Stream.generate(TestPorts::reserve).limit(count).toList();
         String initialCluster = IntStream.range(0, count)
                 .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + peerPorts.get(i))
                 .collect(Collectors.joining(","));
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            String clientUrl = scheme + "://" + host + ":" + clients.get(i);
+            HostPort address = new HostPort(host, TestPorts.reserve());
+            String clientUrl = scheme + "://" + address;
             String peerUrl = "http://127.0.0.1:" + peerPorts.get(i);
             List<String> command = new ArrayList<>(List.of(
                     Tool.ETCD.path(),
@@ -183,25 +182,11 @@ public final class EtcdProcess implements AutoCloseable {
                     "--logger=zap",
                     "--log-level=warn"));
             command.addAll(options);
-            members.add(new Member(command, new HostPort(host, clients.get(i)), directory.resolve("m" + i + ".log")));
+            members.add(new Member(command, address, directory.resolve("m" + i + ".log")));
         }
         EtcdProcess etcd = new EtcdProcess(members, ctlOptions);
         etcd.awaitReady();
         return etcd;
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 
     /** Waits until all members serve clients, for example after {@link Member#start}. */

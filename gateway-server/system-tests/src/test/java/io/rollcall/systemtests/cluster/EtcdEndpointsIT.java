@@ -12,6 +12,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -21,7 +22,6 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.Script;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -95,10 +95,7 @@ class EtcdEndpointsIT {
     void withoutEtcd_aGatewayWaitsUnready_untilSigtermOrEtcdsReturn_andAToolFails() throws Exception {
         DevCerts certs = DevCerts.in(dir.resolve("certs"));
         certs.issue(List.of(NodeRange.parse("alpha:1-1")));
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = TestPorts.reserve();
         try (EtcdProcess etcd = etcd("etcd")) {
             etcd.members().get(0).kill();
             GatewayBuilder builder = gateway(etcd.endpoints()).certs(certs);
@@ -108,9 +105,7 @@ class EtcdEndpointsIT {
                             .output())
                     .contains("no etcd endpoint can be used");
 
-            List<String> arguments = builder.arguments().stream()
-                    .map(argument -> argument.equals("--console-port=0") ? "--console-port=" + port : argument)
-                    .toList();
+            List<String> arguments = builder.options("--console-port=" + port).arguments();
             try (ChildProcess waiting = startWaiting(arguments)) {
                 assertThat(waiting.terminate()).isZero();
             }

@@ -102,7 +102,7 @@ class LargeFleetIT {
         register(id -> id % 2 == 0 ? List.of(balancer.target()) : List.of(first.target(), second.target()));
 
         first.close();
-        assertAllSurvive("a standby with half of the nodes was killed");
+        assertAllSurvive("a standby with many nodes was killed");
         GatewayProcess restarted = restart(first);
         restarted.awaitReadiness(200);
 

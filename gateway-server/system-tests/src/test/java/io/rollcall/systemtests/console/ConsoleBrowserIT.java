@@ -11,6 +11,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -72,7 +73,7 @@ class ConsoleBrowserIT {
     @BeforeAll
     static void start() throws Exception {
         StoredNodes.write(dir.resolve("data"), STORED_NODE_COUNTS);
-        gateway = start(0, 0);
+        gateway = start(TestPorts.reserve(), TestPorts.reserve());
         ConsoleHttp admin = new ConsoleHttp(gateway);
         assertThat(admin.signIn("admin", gateway.consolePassword())).isEqualTo(303);
         session = admin.cookie().split("=", 2)[1];

@@ -8,13 +8,12 @@ import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -60,7 +59,7 @@ class KeycloakIT {
      */
     @Test
     void aUser_getsARoleFromGroupsRealmRolesOrUserInfo_andSignsOutOfKeycloak() throws Exception {
-        int port = freePort();
+        int port = TestPorts.reserve();
         String issuer = "https://localhost:" + port + "/realms/office";
         CertificateAuthority office = TenantFiles.newAuthority("office");
         Path ca = Files.writeString(
@@ -120,12 +119,6 @@ class KeycloakIT {
         page.click("form[action='/signout'] button");
         page.getByText("Sign out of the provider").click();
         page.waitForURL(console + "/signin");
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /**

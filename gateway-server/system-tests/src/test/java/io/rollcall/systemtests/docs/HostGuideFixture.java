@@ -10,12 +10,12 @@ import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GuideText;
 import io.rollcall.systemtests.harness.MemberNode;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -79,13 +79,9 @@ abstract class HostGuideFixture {
     @BeforeEach
     void prepareHost() throws IOException {
         shell = new OperatorShell(root, HOST);
-        try (ServerSocket node = new ServerSocket(0);
-                ServerSocket enroll = new ServerSocket(0);
-                ServerSocket console = new ServerSocket(0)) {
-            port = node.getLocalPort();
-            enrollPort = enroll.getLocalPort();
-            consolePort = console.getLocalPort();
-        }
+        port = TestPorts.reserve();
+        enrollPort = TestPorts.reserve();
+        consolePort = TestPorts.reserve();
         for (String directory : DIRECTORIES) {
             Path created = Files.createDirectories(Path.of(root + directory));
             Files.setPosixFilePermissions(created, PosixFilePermissions.fromString("rwxr-x---"));

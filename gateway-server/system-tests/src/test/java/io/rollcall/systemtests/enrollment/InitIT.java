@@ -77,7 +77,9 @@ class InitIT {
             Files.copy(original.resolve(file), copy.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         Files.copy(original.resolve("ca.pem"), copy.resolve("gateway/ca.pem")); // for the test's HTTP clients
-        return GatewayBuilder.in(copy).certs(DevCerts.in(copy)).options("--host=localhost", "--enroll-port=0");
+        return GatewayBuilder.in(copy)
+                .certs(DevCerts.in(copy))
+                .options("--host=localhost", "--port=0", "--enroll-port=0");
     }
 
     private GatewayBuilder copyOnEtcd(String name) throws IOException {

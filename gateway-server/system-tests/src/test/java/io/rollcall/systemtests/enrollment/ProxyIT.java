@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.Enrollment;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -12,8 +13,6 @@ import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,9 +60,7 @@ class ProxyIT {
     }
 
     private void startProxy(String setting) throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = TestPorts.reserve();
         Path file = Files.writeString(
                 dir.resolve("proxy.conf"), "Listen 127.0.0.1\nPort %d\n%s\n".formatted(port, setting));
         proxy = ChildProcess.command(List.of(Tool.TINYPROXY.path(), "-d", "-c", file.toString()), Map.of());

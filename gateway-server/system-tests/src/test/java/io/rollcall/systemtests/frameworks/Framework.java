@@ -17,6 +17,9 @@ interface Framework {
      */
     Member start(int id, Map<String, String> settings, Path storage) throws Exception;
 
+    /** Reserves the port of a member that keeps it across restarts. A member's process would lose it when killed. */
+    default void reservePort(Path storage) {}
+
     /** Returns a variant whose idle members use little CPU time, for a test that runs dozens of them. */
     default Framework forManyMembers() {
         return this;

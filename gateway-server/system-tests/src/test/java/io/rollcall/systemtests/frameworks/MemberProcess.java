@@ -31,6 +31,7 @@ final class MemberProcess implements AutoCloseable {
      */
     MemberProcess(Framework framework, int id, Map<String, String> settings, Path storage, boolean haltBeforeReady) {
         this.id = id;
+        framework.reservePort(storage);
         this.process = ChildProcess.java(
                 System.getProperty("java.class.path"),
                 MemberProcess.class.getName(),

@@ -1,11 +1,10 @@
 package io.rollcall.systemtests.frameworks;
 
 import io.rollcall.ratis.RatisMember;
+import io.rollcall.server.testing.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,6 +38,15 @@ final class RatisFramework implements Framework {
         return new Running(RatisMember.start(properties(settings, storage), group -> new Values()));
     }
 
+    @Override
+    public void reservePort(Path storage) {
+        try {
+            port(storage);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     static RaftProperties properties(Map<String, String> settings, Path storage) throws IOException {
         RaftProperties properties = new RaftProperties();
         settings.forEach((name, value) -> properties.set("rollcall." + name, value));
@@ -57,18 +65,13 @@ final class RatisFramework implements Framework {
 
     /** Gives the member with this storage a new port at its next start. */
     static void move(Path storage) throws IOException {
-        int old = port(storage);
-        while (port(storage) == old) {
-            Files.delete(portFile(storage));
-        }
+        Files.deleteIfExists(portFile(storage));
     }
 
     static int port(Path storage) throws IOException {
         Path file = portFile(storage);
         if (!Files.exists(file)) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                Files.writeString(file, Integer.toString(socket.getLocalPort()));
-            }
+            Files.writeString(file, Integer.toString(TestPorts.reserve()));
         }
         return Integer.parseInt(Files.readString(file));
     }

@@ -4,6 +4,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.server.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -165,8 +166,12 @@ public final class GatewayBuilder {
         if (!nodes.isEmpty()) {
             certs.issue(nodes);
         }
+        // With port 0, another socket could take a port while the test restarts the gateway.
         List<String> arguments = new ArrayList<>(List.of(
-                "--config=" + certs.configuration(), "--data-dir=" + dataDir(), "--port=0", "--console-port=0"));
+                "--config=" + certs.configuration(),
+                "--data-dir=" + dataDir(),
+                "--port=" + TestPorts.reserve(),
+                "--console-port=" + TestPorts.reserve()));
         if (isOnEtcd && !options.contains("--store")) {
             UUID prefix = UUID.nameUUIDFromBytes(certs.dir().toString().getBytes(StandardCharsets.UTF_8));
             arguments.addAll(List.of(
@@ -180,7 +185,7 @@ public final class GatewayBuilder {
                     "--master-key=" + EnrollingGateway.masterKey(certs.dir().resolve("master.key")),
                     "--tls-ca=" + certs.dir().resolve("gateway/ca.pem"),
                     "--public-addresses=localhost",
-                    "--enroll-port=0"));
+                    "--enroll-port=" + TestPorts.reserve()));
         }
         if (clusterConfig().isPresent()) {
             arguments.add("--peer-port=0");

@@ -3,11 +3,10 @@ package io.rollcall.systemtests.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.server.testing.Tool;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,7 @@ public final class HaProxy implements AutoCloseable {
     private static final Pattern CONFIGURATION =
             Pattern.compile("^```haproxy\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 
-    private final int port = freePort();
+    private final int port = TestPorts.reserve();
     private final ChildProcess process;
 
     /** Starts HAProxy. Its connections to the gateways use {@code source} as their source IP address. */
@@ -89,12 +88,6 @@ public final class HaProxy implements AutoCloseable {
                 .replace(
                         "gateway/ca.pem",
                         gateways.get(0).certs().dir().resolve("gateway/ca.pem").toString());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static String libraries() throws IOException {

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.server.testing.Tool;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -35,9 +34,7 @@ public final class Prometheus implements AutoCloseable {
     public Prometheus(Path home, String configuration) throws IOException {
         Path file = home.resolve("prometheus.yml");
         Files.writeString(file, "global: {scrape_interval: 1s, evaluation_interval: 1s}\n" + configuration);
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        address = "127.0.0.1:" + TestPorts.reserve();
         process = ChildProcess.command(
                 List.of(
                         Tool.PROMETHEUS.path(),

@@ -4,9 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.TestPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -153,7 +152,7 @@ public abstract class RunningGateway implements AutoCloseable {
     }
 
     /** Starts a demo node of the namespace alpha in a process of its own. */
-    public ChildProcess demoNode(String framework, int id, Path storage) throws IOException {
+    public ChildProcess demoNode(String framework, int id, Path storage) {
         return ChildProcess.java(
                 Checkout.classPath("gateway-client/examples/demo", "rollcall-demo"),
                 "io.rollcall.demo.DemoNode",
@@ -161,16 +160,14 @@ public abstract class RunningGateway implements AutoCloseable {
     }
 
     /** Returns the arguments for a demo node of the namespace alpha that listens on a free port and works quickly. */
-    public List<String> demoNodeArguments(String framework, int id, Path storage) throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return List.of(
-                    "--framework=" + framework,
-                    "--target=" + target,
-                    "--certs=" + certs.namespace("alpha").nodeDirectory(id),
-                    "--port=" + free.getLocalPort(),
-                    "--storage=" + storage.resolve("node-" + id),
-                    "--step-millis=20");
-        }
+    public List<String> demoNodeArguments(String framework, int id, Path storage) {
+        return List.of(
+                "--framework=" + framework,
+                "--target=" + target,
+                "--certs=" + certs.namespace("alpha").nodeDirectory(id),
+                "--port=" + TestPorts.reserve(),
+                "--storage=" + storage.resolve("node-" + id),
+                "--step-millis=20");
     }
 
     /**

@@ -23,6 +23,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.harness.GrpcLogLevel;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.Relay;
@@ -109,9 +110,7 @@ class ClientFaultsIT {
                                 SslProvider.OPENSSL)
                         .build()));
         unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closedPort = closed.getLocalPort();
-        }
+        closedPort = TestPorts.reserve();
     }
 
     @AfterAll

@@ -7,6 +7,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.Revision;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.io.IOException;
@@ -146,7 +147,8 @@ class FrameworkGuidesIT {
                 List.of(
                         "-Drollcall.credentials="
                                 + gateway.certs().namespace("alpha").nodeDirectory(id),
-                        "-Drollcall.targets=" + gateway.target()),
+                        "-Drollcall.targets=" + gateway.target(),
+                        "-Dratis.port=" + TestPorts.reserve()),
                 classPath,
                 main,
                 List.of(),

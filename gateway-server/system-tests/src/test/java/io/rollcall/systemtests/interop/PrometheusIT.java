@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
@@ -16,7 +17,6 @@ import io.rollcall.v1.RemoveNodeRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,12 +72,6 @@ class PrometheusIT {
     @AfterEach
     void stopMetrics() {
         metrics.values().forEach(server -> server.stop(0));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private InProcessGateway startGateway(int consolePort) throws IOException {
@@ -158,7 +152,7 @@ class PrometheusIT {
 
     @Test
     void theDocumentedConfiguration_tracksOnlyTheTenantsNodes_andKeepsThemWhileTheGatewayIsDown() throws Exception {
-        int consolePort = freePort();
+        int consolePort = TestPorts.reserve();
         try (InProcessGateway gateway = startGateway(consolePort)) {
             join(gateway, 1, 1);
             join(gateway, 2, 2);

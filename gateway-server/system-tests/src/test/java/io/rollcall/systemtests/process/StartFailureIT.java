@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.app.FailingStartGateway;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.SmallDisk;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +82,7 @@ class StartFailureIT {
 
     @Test
     void aConsolePortInUse_failsStartup_beforeTheNodePortOpens() throws Exception {
-        int nodePort = freePort();
+        int nodePort = TestPorts.reserve();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
             GatewayBuilder gateway =
                     gateway().port(nodePort).options("--console-port", Integer.toString(taken.getLocalPort()));
@@ -97,20 +96,6 @@ class StartFailureIT {
         }
         assertCleanedUp();
         assertStarts();
-    }
-
-    /**
-     * Returns a free port below the ephemeral range, so that another test's gateway cannot be assigned the same port.
-     */
-    private static int freePort() throws IOException {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getByName("localhost"))) {
-                return free.getLocalPort();
-            } catch (BindException taken) {
-                Thread.onSpinWait(); // try another port
-            }
-        }
     }
 
     private static boolean connectsBefore(Future<?> failure, int port) {

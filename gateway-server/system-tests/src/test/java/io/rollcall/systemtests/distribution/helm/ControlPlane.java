@@ -7,13 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.io.Closer;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.server.testing.TestPorts;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -56,10 +55,7 @@ final class ControlPlane implements AutoCloseable {
     ControlPlane(Shell shell, TestNetwork network) throws Exception {
         Path dir = Files.createDirectory(shell.directory().resolve("control-plane"));
         String address = network.balancerAddress();
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(address))) {
-            port = free.getLocalPort();
-        }
+        int port = TestPorts.reserve();
         url = "https://" + address + ":" + port;
         shell.run("""
                 cd control-plane
