@@ -87,7 +87,7 @@ def reserve_ports(count: int = 1) -> int:
     The ports are below the ephemeral range, so the kernel does not assign them while their server is down. As in
     TestPorts.java, a process owns a block of 100 ports while it listens on the first of them.
     """
-    for block in range(11_000, 27_000, 100):
+    for block in range(11_000, 23_700, 100):
         with contextlib.suppress(OSError):
             atexit.register(socket.create_server(("127.0.0.1", block)).close)
             for port in range(block + 1, block + 1 + count):

@@ -13,7 +13,7 @@ from unittest import mock
 
 import grpc
 
-from harness import ROOT, TIMEOUT, code_blocks, eventually, long_form
+from harness import ROOT, TIMEOUT, code_blocks, eventually, long_form, reserve_ports
 from rollcall import GatewayClient, GatewayError
 from rollcall.legacy import GRPCGatewayClient, GRPCGatewayDiscoveryMixin, GRPCGatewayServer
 from rollcall.testing import Gateway
@@ -120,7 +120,7 @@ class GatewayLifecycleTest(TestingCase):
 
     @long_form
     def test_a_client_reconnects_to_the_next_server_which_is_empty(self):
-        with GRPCGatewayServer(port=0) as server:
+        with GRPCGatewayServer(port=reserve_ports()) as server:
             client = self.legacy(server.port)
             self.assertTrue(client.register_node(1, "127.0.0.1", 5000, []))
             client.stop_heartbeat()

@@ -3,10 +3,10 @@ package io.rollcall.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,10 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the failures that need no gateway. {@code AdminApiIT} tests the others. */
 class AdminClientTest {
-    private static final String VALID = "{\"url\": \"https://example.org:8443\", \"token\": \"rollcall_secret\"}";
 
-    @AutoClose
-    private final Socket reservation = new Socket();
+    private static final String VALID = "{\"url\": \"https://example.org:8443\", \"token\": \"rollcall_secret\"}";
 
     @TempDir
     private Path dir;
@@ -69,10 +66,7 @@ class AdminClientTest {
     @Test
     void aRefusedConnection_isRetried_butAnOpenedOneIsNot() throws Exception {
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
-        // A bound socket refuses connections, and keeps the kernel from assigning the port to another test.
-        reservation.setReuseAddress(true);
-        reservation.bind(new InetSocketAddress(loopback, 0));
-        int port = reservation.getLocalPort();
+        int port = TestPorts.reserve();
         AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), null, "token");
         AtomicInteger pauses = new AtomicInteger();
         assertThatThrownBy(() -> new AdminClient(file, pauses::set, new Output()).get("/namespaces"))

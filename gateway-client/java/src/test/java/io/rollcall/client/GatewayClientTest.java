@@ -17,6 +17,7 @@ import io.micrometer.core.instrument.binder.grpc.MetricCollectingClientIntercept
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
+import io.rollcall.testing.TestPorts;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.io.IOException;
@@ -62,10 +63,7 @@ class GatewayClientTest {
 
     @Test
     void client_whoseFirstAddressIsDown_usesTheNext() {
-        String down;
-        try (FakeGateway stopped = FakeGateway.start()) {
-            down = stopped.target();
-        }
+        String down = "localhost:" + TestPorts.reserve();
         try (FakeGateway up = FakeGateway.start();
                 GatewayClient client = clientOf(Eventually.TIMEOUT, down, up.target())) {
             assertThat(client.health().status()).isEqualTo("healthy");
@@ -221,7 +219,7 @@ class GatewayClientTest {
 
     @Test
     void session_whoseGatewayRestarts_registersAgainAutomatically() {
-        FakeGateway gateway = FakeGateway.start();
+        FakeGateway gateway = FakeGateway.startAt(TestPorts.reserve());
         gateway.heartbeatInterval(Duration.ofMillis(50));
         try (GatewayClient client = gateway.client(7)) {
             RecordingSessionListener listener = new RecordingSessionListener();
@@ -279,7 +277,7 @@ class GatewayClientTest {
     @Tag("long")
     @RepeatedTest(20)
     void call_afterALongOutage_connectsImmediately() throws Exception {
-        FakeGateway gateway = FakeGateway.start();
+        FakeGateway gateway = FakeGateway.startAt(TestPorts.reserve());
         try (GatewayClient client = gateway.client(7)) {
             gateway.close();
             for (int call = 0; call < 6; call++) {

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.testing.TestPorts;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.net.InetSocketAddress;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ServerChannelTest {
     private final AtomicInteger connections = new AtomicInteger();
     private final List<ManagedChannel> dialed = new CopyOnWriteArrayList<>();
-    private FakeGateway gateway = startGateway(0);
+    private FakeGateway gateway = startGateway(TestPorts.reserve());
     private final ServerChannel server =
             new ServerChannel(Target.parse("127.0.0.1:" + gateway.port()), new RecordingDialer());
 

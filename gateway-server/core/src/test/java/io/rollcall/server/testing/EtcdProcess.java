@@ -1,6 +1,7 @@
 package io.rollcall.server.testing;
 
 import io.rollcall.net.HostPort;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

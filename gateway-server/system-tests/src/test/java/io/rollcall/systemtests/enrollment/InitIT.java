@@ -77,6 +77,7 @@ class InitIT {
             Files.copy(original.resolve(file), copy.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         Files.copy(original.resolve("ca.pem"), copy.resolve("gateway/ca.pem")); // for the test's HTTP clients
+        // With port 0, the gateway must give nodes the ports that it opened.
         return GatewayBuilder.in(copy)
                 .certs(DevCerts.in(copy))
                 .options("--host=localhost", "--port=0", "--enroll-port=0");

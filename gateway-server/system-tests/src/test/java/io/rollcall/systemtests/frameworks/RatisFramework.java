@@ -1,7 +1,7 @@
 package io.rollcall.systemtests.frameworks;
 
 import io.rollcall.ratis.RatisMember;
-import io.rollcall.server.testing.TestPorts;
+import io.rollcall.testing.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.testing.SharedEtcd;
-import io.rollcall.server.testing.TestPorts;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -188,7 +188,7 @@ public final class GatewayBuilder {
                     "--enroll-port=" + TestPorts.reserve()));
         }
         if (clusterConfig().isPresent()) {
-            arguments.add("--peer-port=0");
+            arguments.add("--peer-port=" + TestPorts.reserve());
         }
         arguments.addAll(options);
         clusterConfig()

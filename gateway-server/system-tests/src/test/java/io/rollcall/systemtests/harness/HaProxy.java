@@ -3,8 +3,8 @@ package io.rollcall.systemtests.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.TestPorts;
 import io.rollcall.server.testing.Tool;
+import io.rollcall.testing.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

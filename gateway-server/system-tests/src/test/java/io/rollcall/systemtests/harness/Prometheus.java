@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.testing.TestPorts;
 import io.rollcall.server.testing.Tool;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

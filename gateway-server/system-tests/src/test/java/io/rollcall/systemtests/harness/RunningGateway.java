@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.TestPorts;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.app.FailingStartGateway;
 import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.TestPorts;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.SmallDisk;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

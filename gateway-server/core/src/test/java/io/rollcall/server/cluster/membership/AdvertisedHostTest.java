@@ -15,6 +15,7 @@ import io.rollcall.server.store.etcd.ChecksummedValue;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.ReliableEtcd;
 import io.rollcall.server.store.etcd.Requests;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -231,7 +232,7 @@ class AdvertisedHostTest {
         PeerFailureDetector detector =
                 new PeerFailureDetector(etcd, membership, () -> Set.of("b"), network, Runnable::run);
         HostPort address;
-        try (ServerSocket peerPort = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket peerPort = new ServerSocket(TestPorts.reserve(), 5, InetAddress.getByName("127.0.0.1"))) {
             address = new HostPort("dual-stack", peerPort.getLocalPort());
             publish(address.toString(), Duration.ofMinutes(1));
             detector.revokeIfDead("b", address);

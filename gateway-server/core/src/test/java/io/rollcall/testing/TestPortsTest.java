@@ -1,9 +1,10 @@
-package io.rollcall.server.testing;
+package io.rollcall.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +29,12 @@ class TestPortsTest {
 
     @Test
     void aPortOfAnUnrelatedServer_isSkipped() throws IOException {
-        try (ServerSocket unrelated = new ServerSocket(ports.next() + 1, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(ports.next()).isNotEqualTo(unrelated.getLocalPort());
+        int taken = ports.next() + 1;
+        try (ServerSocket unrelated = new ServerSocket()) {
+            if (TestPorts.isFree(taken)) {
+                unrelated.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), taken));
+            }
+            assertThat(ports.next()).isNotEqualTo(taken);
         }
     }
 }
