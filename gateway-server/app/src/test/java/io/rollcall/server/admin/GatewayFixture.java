@@ -222,6 +222,7 @@ public final class GatewayFixture implements AutoCloseable {
         GatewayFixture second = with(Files.createTempDirectory(directory, "running"), namespaces, options);
         Waiting.await()
                 .until(() -> namespaces.stream().map(NamespaceName::new).allMatch(second.gateway.registry::owns));
+        second.gatewayId("running"); // A gateway can own namespaces before it has published its membership record.
         return second;
     }
 
