@@ -13,10 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
@@ -145,7 +149,23 @@ final class PekkoFramework implements Framework {
 
         @Override
         public void close() {
+            if (system.settings()
+                    .config()
+                    .getString("pekko.remote.artery.transport")
+                    .equals("tls-tcp")) {
+                cluster.registerOnMemberRemoved(this::limitTransportShutdown);
+            }
             terminate(system);
+        }
+
+        /**
+         * With TLS, Pekko 1.7.0 sometimes waits without a deadline for its transport's streams, also without Rollcall.
+         * Stopping the materializers ends those streams. The member must still leave and terminate by itself.
+         */
+        private void limitTransportShutdown() {
+            ActorSelection materializers = system.actorSelection("/system/Materializers/*");
+            CompletableFuture.delayedExecutor(15, TimeUnit.SECONDS)
+                    .execute(() -> materializers.tell(PoisonPill.getInstance(), ActorRef.noSender()));
         }
     }
 
