@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.rollcall.devcerts.DevCerts;
@@ -265,9 +266,11 @@ class AnyGatewayIT {
     private static void awaitBothOwnNamespaces(ConsoleHttp console) {
         await("both gateways to own namespaces")
                 .pollInterval(Duration.ofMillis(200))
-                .until(
-                        () -> console.page("/api/v1/gateways"),
-                        page -> page.contains("owned_namespaces") && !page.contains("\"owned_namespaces\":0"));
+                .untilAsserted(() -> assertThat(new ObjectMapper()
+                                .readTree(console.page("/api/v1/gateways"))
+                                .findValuesAsText("owned_namespaces"))
+                        .hasSize(2)
+                        .doesNotContain("0"));
     }
 
     @Test

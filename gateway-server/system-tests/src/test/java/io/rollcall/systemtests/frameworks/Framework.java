@@ -17,7 +17,10 @@ interface Framework {
      */
     Member start(int id, Map<String, String> settings, Path storage) throws Exception;
 
-    /** Reserves the port of a member that keeps it across restarts. A member's process would lose it when killed. */
+    /**
+     * Reserves the port of a member that keeps its port across restarts. Call this in the test's JVM, because a
+     * reservation ends with the process that made it.
+     */
     default void reservePort(Path storage) {}
 
     /** Returns a variant whose idle members use little CPU time, for a test that runs dozens of them. */

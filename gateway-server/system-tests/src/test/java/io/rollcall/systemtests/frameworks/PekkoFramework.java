@@ -160,7 +160,7 @@ final class PekkoFramework implements Framework {
 
         /**
          * With TLS, Pekko 1.7.0 sometimes waits without a deadline for its transport's streams, also without Rollcall.
-         * Stopping the materializers ends those streams. The member must still leave and terminate by itself.
+         * Stopping the materializers ends those streams. This runs only after the member has left the cluster.
          */
         private void limitTransportShutdown() {
             ActorSelection materializers = system.actorSelection("/system/Materializers/*");
