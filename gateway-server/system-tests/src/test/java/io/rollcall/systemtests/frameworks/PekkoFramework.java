@@ -160,7 +160,8 @@ final class PekkoFramework implements Framework {
 
         /**
          * With TLS, Pekko 1.7.0 sometimes waits without a deadline for its transport's streams, also without Rollcall.
-         * Stopping the materializers ends those streams. This runs only after the member has left the cluster.
+         * Stopping the materializers ends those streams. This runs once the member has been removed or its cluster
+         * extension has stopped, so it cannot interrupt a graceful leave.
          */
         private void limitTransportShutdown() {
             ActorSelection materializers = system.actorSelection("/system/Materializers/*");
