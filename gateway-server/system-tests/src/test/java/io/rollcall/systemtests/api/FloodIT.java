@@ -216,6 +216,8 @@ class FloodIT {
                     assertThat(NodeCalls.listed(node)).containsExactly(1);
                     assertThat(probes.ready()).isEqualTo("200 ok");
                     gateway.elapse(Duration.ofSeconds(1));
+                    // If the clock advanced during one of the flood's commits, that commit appears to be stalled.
+                    await("the current commit to end").until(probes::ready, "200 ok"::equals);
                 }
                 long changed = NodeCalls.register(node, 1, 2).getRevision();
                 await("the change to reach alpha's watcher").until(() -> alpha.revision() == changed);
