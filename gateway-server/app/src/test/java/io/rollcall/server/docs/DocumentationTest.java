@@ -34,6 +34,7 @@ class DocumentationTest {
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
     private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPS]\\d)[),]");
     private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d)\\*\\*");
+    private static final Pattern UNCHECKED_DIRECTORY = Pattern.compile("\\$\\{?\\w+_DIR}?\"?/");
 
     private static List<SourceFile> files;
 
@@ -90,6 +91,16 @@ class DocumentationTest {
                 .map(id -> id.group(1))
                 .collect(toSet());
         assertThat(cited).contains("B1", "T2").isSubsetOf(defined);
+    }
+
+    /** In a shell that lacks the variable, {@code mv "$DATA_DIR"/*} moves everything in the root directory. */
+    @Test
+    void commands_failIfTheirDirectoryVariableIsUnset() {
+        assertThat(filesEndingWith(".md").flatMap(page -> page.text().lines()))
+                .isNotEmpty()
+                .filteredOn(UNCHECKED_DIRECTORY.asPredicate())
+                .as("paths that must start with ${NAME:?}")
+                .isEmpty();
     }
 
     @Test
