@@ -91,7 +91,7 @@ class EnrollmentTest(GatewayCase):
             client.join("10.0.0.2", 5000, epoch_file=disk).close()
 
     def test_e4_only_a_revocation_ends_the_session_even_if_another_gateway_is_down(self):
-        def session_after(verb, node):
+        def session_after(verbs, node):
             client = GatewayClient([self.gateway.target, "127.0.0.1:1"], self.enroll(self.token(), verb))
             self.addCleanup(client.close)
             session = client.register("10.0.0.1", 5000)
@@ -103,13 +103,14 @@ class EnrollmentTest(GatewayCase):
                     return "refuses" in str(e)
 
             with session._loop._call_lock:  # A heartbeat on the open stream would reveal the removal instead.
-                self.gateway.administer(f"/{self.name}/{verb}-nodes", nodes=[node], reason="test")
+                for verb in verbs:
+                    self.gateway.administer(f"/{self.name}/{verb}-nodes", nodes=[node], reason="test")
                 eventually(is_handshake_refused, "the connection is closed")
                 session._loop._step()
             return session
 
-        self.assertIs(SessionState.REMOVED, session_after("revoke", "1").state)
-        self.assertFalse(session_after("remove", "2").state.is_terminal)
+        self.assertIs(SessionState.REMOVED, session_after(["revoke"], "1").state)
+        self.assertFalse(session_after(["evict", "remove"], "2").state.is_terminal)
 
     def test_a_node_enrolls_registers_and_restarts_with_its_old_token(self):
         token = self.token(identity="node/0")
@@ -311,7 +312,7 @@ class EnrollmentTest(GatewayCase):
         rollcall("enroll", "--credentials", python)
         self.assertNotEqual(before[python], (python / "cert.pem").read_text())
         for directory in (java, python):
-            rollcall("nodes", "--credentials", directory)
+            rollcall("node", "list", "--credentials", directory)
             self.client_of(directory, self.gateway.target).stats()
 
     @long_form

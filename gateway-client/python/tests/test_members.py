@@ -522,7 +522,7 @@ class MemberTest(GatewayCase):
             operator = self.operator(self.gateway)
             eventually(lambda: not list(operator.nodes()), "the expiry")
             member = self.join(2)
-            self.assert_waits_for(member, " s left); if the cluster is gone, run 'rollcall reset-bootstrap ")
+            self.assert_waits_for(member, " s left); if the cluster is gone, run 'rollcall cluster reset ")
             self.assert_waits_for(member, "as node 1 to reconnect to the gateway, for as long as 127.0.0.1 accepts")
         self.assert_waits_for(member, " s left)")  # One failed probe may be due to a brief network fault.
         eventually(lambda: member.wait_for_start().is_bootstrap, "the next epoch")

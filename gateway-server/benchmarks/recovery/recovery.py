@@ -97,7 +97,7 @@ class Deployment(contextlib.ExitStack):
         """Returns the credential directories of ``size`` enrolled nodes."""
         program = self._scripts / "rollcall"
         self._run(program, "namespace", "create", name, "--admin", self._admin, *options)
-        token = self._run(program, "token", "create", name, "--admin", self._admin, "--uses", size)
+        token = self._run(program, "join-token", "create", name, "--admin", self._admin, "--uses", size)
         nodes = [self.directory / f"{name}-{number}" for number in range(1, size + 1)]
         for node in nodes:
             self._run(sys.executable, HERE / "node.py", "enroll", node, stdin=token)

@@ -6,7 +6,7 @@
     <h2>Signed in as</h2>
     <p class="wrap"><strong>${model.user()}</strong>, <span data-testid="access">${model.access()}</span></p>
     @if(model.canManageAccounts())
-        <p>You can manage <a href="/accounts">accounts</a> and <a href="/tokens">API tokens</a>.</p>
+        <p>You can manage <a href="/accounts">accounts</a> and <a href="/api-tokens">API tokens</a>.</p>
     @endif
 </section>
 @if(model.hasPassword())

@@ -12,7 +12,11 @@
 </div>
 @if(model.row().isPresent())
 <div class="actions">
+    @if(model.row().get().holdsLease())
+    @template.part.action(href = "/namespaces/" + model.namespace() + "/evict-nodes?node=" + model.id(), name = "Evict…", isAllowed = model.mayEvict(), namespace = model.namespace())
+    @else
     @template.part.action(href = "/namespaces/" + model.namespace() + "/remove-nodes?node=" + model.id(), name = "Remove…", isAllowed = model.mayRemove(), namespace = model.namespace(), role = model.enrollment().isPresent() ? "administrator" : "operator")
+    @endif
     @if(model.mayAdminister() && !model.row().get().isRevoked())<a class="button" id="revoke" href="/namespaces/${model.namespace()}/revoke-nodes?node=${model.id()}">Revoke…</a>@endif
 </div>
 @endif

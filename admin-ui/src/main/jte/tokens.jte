@@ -13,7 +13,7 @@
             <p class="muted">No API tokens.</p>
         @else
         <table class="table stack">
-            <thead><tr><th scope="col">Name</th><th scope="col">Access</th><th scope="col">Expires</th><th scope="col">Created by</th><th scope="col"><span class="sr">Remove</span></th></tr></thead>
+            <thead><tr><th scope="col">Name</th><th scope="col">Access</th><th scope="col">Expires</th><th scope="col">Created by</th><th scope="col"><span class="sr">Revoke</span></th></tr></thead>
             <tbody>
             @for(var token : model.tokens())
                 <tr data-token="${token.name()}">
@@ -22,10 +22,10 @@
                     <td data-label="Expires"><time datetime="${token.end().toString()}">${Formats.timestamp(token.end())}</time>@if(token.isExpired(model.now())) <span class="tag">expired</span>@elseif(token.expiresSoon(model.now())) <span class="tag">expires soon</span>@endif</td>
                     <td data-label="Created by" class="wrap">${token.createdBy()}</td>
                     <td>
-                        <form method="post" action="/tokens/${token.name()}/remove">
+                        <form method="post" action="/api-tokens/${token.name()}/revoke">
                             <input type="hidden" name="csrf" value="${model.csrf()}">
                             <input type="hidden" name="version" value="${token.version()}">
-                            <button class="button" type="submit">Remove<span class="sr"> ${token.name()}</span></button>
+                            <button class="button" type="submit">Revoke<span class="sr"> ${token.name()}</span></button>
                         </form>
                     </td>
                 </tr>
@@ -39,16 +39,16 @@
         @if(!model.refusal().isEmpty())
             <p class="refusal" role="alert">${model.refusal()}</p>
         @endif
-        <form class="form" method="post" action="/tokens">
+        <form class="form" method="post" action="/api-tokens">
             <input type="hidden" name="csrf" value="${model.csrf()}">
             <label for="token">Token name</label>
             <input id="token" name="token" value="${model.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
             @template.part.access(access = model.access())
-            <label for="days">Lifetime in days (at most 366)</label>
-            <input id="days" name="days" value="${model.days()}" inputmode="numeric" maxlength="3" required>
+            <label for="lifetime">Lifetime (1d to 366d)</label>
+            <input id="lifetime" name="lifetime" value="${model.lifetime()}" maxlength="12" required>
             <button class="button primary" type="submit">Create token</button>
         </form>
     </section>
 </div>
-<p class="foot">A removed token stops working immediately, but the accounts, tokens and identities that were created with it keep their access. To manage users, see <a href="/accounts">Accounts</a>.</p>
+<p class="foot">A revoked token stops working immediately, but the accounts, tokens and identities that were created with it keep their access. To manage users, see <a href="/accounts">Accounts</a>.</p>
 </div>

@@ -34,7 +34,7 @@ class JoinToken:
         text = text.strip()
         if not text.startswith(_PREFIX):
             raise CredentialsError(
-                "this is not a join token (expected: the output of 'rollcall token create', which starts with"
+                "this is not a join token (expected: the output of 'rollcall join-token create', which starts with"
                 f" '{_PREFIX}')"
             )
         parts = _FORMAT.fullmatch(text)

@@ -26,7 +26,7 @@
             <button class="button primary" id="create" type="submit" form="create-token">Create join token</button>
         </div>
         @else
-        <p data-testid="obstacle">A node needs a join token to get its credentials. Creating one requires the administrator role in ${name}. Ask an administrator to open this page, or to run <code>rollcall token create ${name}</code>.</p>
+        <p data-testid="obstacle">A node needs a join token to get its credentials. Creating one requires the administrator role in ${name}. Ask an administrator to open this page, or to run <code>rollcall join-token create ${name}</code>.</p>
         @endif
         <p class="small">The <a href="${EnrollmentLinks.tokens(name)}">Join tokens</a> tab lists the existing tokens@if(model.namespace().settings().kubernetes() != null), and has the command for pods, which need no secret@endif.</p>
     </section>

@@ -35,7 +35,7 @@
         @endfor
         @else
         <h2 id="h-use">Then use the credentials</h2>
-        <div class="program"><pre tabindex="0">rollcall nodes --credentials ${directory}</pre></div>
+        <div class="program"><pre tabindex="0">rollcall node list --credentials ${directory}</pre></div>
         @endif
         <p class="small">Any other program reads <code>cert.pem</code>, <code>key.pem</code>, <code>token.jwt</code> and <code>ca.pem</code> from the directory, while <code>rollcall enroll --credentials ${directory} --keep</code> renews them.</p>
     </section>

@@ -35,7 +35,7 @@
         @endfor
         </tbody>
     </table>
-    @if(model.tokens().size() < model.found())<p class="small">Showing the first ${model.tokens().size()}. Search for the others, or run <code>rollcall token list ${model.name()}</code>.</p>@endif
+    @if(model.tokens().size() < model.found())<p class="small">Showing the first ${model.tokens().size()}. Search for the others, or run <code>rollcall join-token list ${model.name()}</code>.</p>@endif
     @endif
 </section>
 @if(model.podToken().isPresent())

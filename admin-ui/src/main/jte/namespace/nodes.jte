@@ -36,7 +36,7 @@
     @else
     <table class="table stack nodes">
         <thead><tr>
-            @if(model.mayRemove())<td class="select"><input type="checkbox" id="select-all" aria-label="Select all nodes on this page"></td>@endif
+            @if(model.mayEvict())<td class="select"><input type="checkbox" id="select-all" aria-label="Select all nodes on this page"></td>@endif
             @template.part.sorted(query = query, column = NodeOrder.NODE, name = "Node")
             @if(model.isManaged())@template.part.sorted(query = query, column = NodeOrder.NAME, name = "Name")@endif
             @template.part.sorted(query = query, column = NodeOrder.STATE, name = "State")
@@ -49,11 +49,12 @@
         @for(var row : selection.rows())@template.namespace.row(model = model, row = row)@endfor
         </tbody>
     </table>
-    @if(model.mayRemove())
-    <form class="selection" id="selection" action="/namespaces/${summary.name()}/remove-nodes">
+    @if(model.mayEvict())
+    <form class="selection" id="selection" action="/namespaces/${summary.name()}/evict-nodes">
         <strong class="num" id="selected"></strong>
-        <p><button class="button" id="remove" type="submit">Remove…</button> <span class="small">${model.isManaged() ? "Deletes the key and frees the ID." : "Ends the session until a restart."}</span></p>
+        <p><button class="button" id="evict" type="submit">Evict…</button> <span class="small">Stops the member, which keeps its key.</span></p>
         @if(model.mayRevoke())<p><button class="button" id="revoke" type="submit" formaction="/namespaces/${summary.name()}/revoke-nodes">Revoke…</button> <span class="small">Locks out the node, which leaves its cluster.</span></p>@endif
+        @if(model.mayRemove())<p><button class="button" id="remove" type="submit" formaction="/namespaces/${summary.name()}/remove-nodes">Remove…</button> <span class="small">${model.isManaged() ? "Deletes a stopped node's key, and frees its ID." : "Drops a failed node from the list."}</span></p>@endif
     </form>
     @endif
     @if(selection.pages() > 1)

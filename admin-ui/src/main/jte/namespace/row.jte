@@ -10,7 +10,7 @@
 !{var id = row.identity().nodeId().isPresent() ? row.identity().name() : null;}
 !{boolean isLeader = node != null && node.leader();}
 <tr data-node-id="${id}" data-state="${row.status()}" data-leader="${String.valueOf(isLeader)}" data-identity="${identity}">
-@if(model.mayRemove())<td class="select"><input type="checkbox" id="select-${identity}" form="selection" name="node" value="${id == null ? identity : id}" aria-label="Select ${identity}"></td>@endif
+@if(model.mayEvict())<td class="select"><input type="checkbox" id="select-${identity}" form="selection" name="node" value="${id == null ? identity : id}" aria-label="Select ${identity}"></td>@endif
 <th scope="row" class="num">@if(id == null)<span class="cut" title="${identity}">${row.identity().name()}</span>@else<a id="node-${id}" href="/namespaces/${namespace}/nodes/${id}">${id}</a>@endif@if(isLeader) <span class="leader" title="leader"><span aria-hidden="true">★</span><span class="sr">leader</span></span>@endif</th>
 @if(model.isManaged())<td data-label="Name">@if(row.name().isPresent())<span class="cut" title="${row.name().get()}">${row.name().get()}</span>@endif</td>@endif
 @if(node == null)

@@ -13,7 +13,7 @@ public enum AccountChange {
     RESET_PASSWORD("reset-password"),
     REMOVE_ACCOUNT("remove-account"),
     CREATE_API_TOKEN("create-api-token"),
-    REMOVE_API_TOKEN("remove-api-token");
+    REVOKE_API_TOKEN("revoke-api-token");
 
     private final String actionName;
 

@@ -195,7 +195,7 @@ public final class AdminConsole implements AutoCloseable {
         broadcaster = new ChangeBroadcaster(freshness, timing.live());
         Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
-        NodeActions nodeActions = new NodeActions(actions, ticker);
+        NodeActions nodeActions = new NodeActions(actions, ticker, clock);
         ActionPage action = new ActionPage(pages, actions);
 
         ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints);
@@ -228,7 +228,7 @@ public final class AdminConsole implements AutoCloseable {
             new JoinTokensPage(pages, clock).register(config.routes);
             new EnrollmentPages(action, clock).register(config.routes);
             new ManagedNamespacePage(pages, actions).register(config.routes);
-            new NodeActionPages(action, nodeActions, clock).register(config.routes);
+            new NodeActionPages(action, nodeActions).register(config.routes);
             new ActionPages(action).register(config.routes);
             new DeleteNamespacePage(action).register(config.routes);
             new BlockPages(action).register(config.routes);

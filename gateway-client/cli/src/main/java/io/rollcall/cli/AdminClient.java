@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -38,7 +39,7 @@ import javax.net.ssl.SSLHandshakeException;
 final class AdminClient {
 
     /** A gateway that was started by the previous line of a script needs a few seconds before it listens. */
-    static final int MAX_CONNECT_ATTEMPTS = 60;
+    static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
 
     static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
@@ -59,12 +60,15 @@ final class AdminClient {
 
     private final AdminFile file;
     private final Pause pause;
+    private final LongSupplier nanoTime;
     private final HttpClient http;
     private final Route route;
     private final Output warnings;
     private boolean hasWarned;
+    private Duration age = Duration.ZERO;
 
-    AdminClient(AdminFile file, Pause pause, Output warnings) {
+    AdminClient(AdminFile file, Pause pause, LongSupplier nanoTime, Output warnings) {
+        this.nanoTime = nanoTime;
         this.warnings = warnings;
         this.file = file;
         this.pause = pause;
@@ -95,17 +99,31 @@ final class AdminClient {
         return file;
     }
 
+    /** Returns the age of the state in the last response, which is zero unless the gateway has lost etcd (R2). */
+    Duration age() {
+        return age;
+    }
+
     /** @param path the path below {@code /api/v1} */
     JsonNode get(String path) {
-        return call(request(path).GET().build());
+        return call(request(path).GET().build(), false);
     }
 
     /** Requests a change, and returns the response's body, which is a missing node if there is none. */
     JsonNode send(String method, String path, Map<String, ?> body) {
-        return call(request(path)
+        return call(request(method, path, body), true);
+    }
+
+    /** Sends a dry run, which changes nothing even if its response is lost. */
+    JsonNode preview(String path, Map<String, ?> body) {
+        return call(request("POST", path, body), false);
+    }
+
+    private HttpRequest request(String method, String path, Map<String, ?> body) {
+        return request(path)
                 .header("Content-Type", "application/json")
                 .method(method, BodyPublishers.ofString(Json.line(body)))
-                .build());
+                .build();
     }
 
     private HttpRequest.Builder request(String path) {
@@ -118,8 +136,12 @@ final class AdminClient {
         return request.header("Authorization", "Bearer " + file.token());
     }
 
-    /** Repeats a request only if no connection was opened, so that a change is never applied twice. */
-    private JsonNode call(HttpRequest request) {
+    /**
+     * Repeats a request only if no connection was opened, so that a change is never applied twice. The limit is a time,
+     * because an attempt to reach a host that is gone takes seconds to fail.
+     */
+    private JsonNode call(HttpRequest request, boolean isChange) {
+        long start = nanoTime.getAsLong();
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
@@ -131,17 +153,17 @@ final class AdminClient {
                             && !causedBy(e, HttpConnectTimeoutException.class);
                     // A proxy reports a refused connection with a status of 500 or more.
                     if (!(isRefused || String.valueOf(e.getMessage()).contains(TUNNEL_FAILED + "5"))
-                            || attempt == MAX_CONNECT_ATTEMPTS) {
-                        throw explain(request, e);
+                            || nanoTime.getAsLong() - start >= RETRY_TIMEOUT.toNanos()) {
+                        throw explain(request, isChange, e);
                     }
                     pause.await(attempt);
                 }
             }
         } catch (TimeoutException e) {
-            throw noResponse(request, "timed out after " + TIMEOUT.toSeconds() + " s");
+            throw noResponse(isChange, "timed out after " + TIMEOUT.toSeconds() + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw noResponse(request, "interrupted");
+            throw noResponse(isChange, "interrupted");
         }
     }
 
@@ -152,8 +174,11 @@ final class AdminClient {
             warnings.warn(
                     "the API token in " + file.path() + " expires at " + expiry.get() + "; " + REPLACE_TOKEN, Map.of());
         }
-        warnings.warnIfStale(
-                Duration.ofSeconds(response.headers().firstValueAsLong("Age").orElse(0)));
+        boolean wasCurrent = age.isZero();
+        age = Duration.ofSeconds(response.headers().firstValueAsLong("Age").orElse(0));
+        if (wasCurrent) {
+            warnings.warnIfStale(age);
+        }
         int status = response.statusCode();
         if (status == 407) {
             throw cannotConnect("the proxy requires a valid user and password (HTTP status 407)");
@@ -196,7 +221,7 @@ final class AdminClient {
                 + " without a response of the administration API; " + checkUrl());
     }
 
-    private AdminException explain(HttpRequest request, ExecutionException failure) {
+    private AdminException explain(HttpRequest request, boolean isChange, ExecutionException failure) {
         if (causedBy(failure, UnresolvedAddressException.class)) {
             String remedy =
                     route.proxy().isPresent() ? "correct the proxy's URL, or add the gateway to no_proxy" : checkUrl();
@@ -225,7 +250,7 @@ final class AdminClient {
         if (causedBy(failure, SSLHandshakeException.class)) {
             return unreachable("the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl());
         }
-        return cause.startsWith(TUNNEL_FAILED) ? cannotConnect(cause) : noResponse(request, cause);
+        return cause.startsWith(TUNNEL_FAILED) ? cannotConnect(cause) : noResponse(isChange, cause);
     }
 
     private AdminException invalidCertificate(String problem) {
@@ -240,12 +265,12 @@ final class AdminClient {
         return unreachable("cannot connect to " + file.url() + route.via() + "; " + detail);
     }
 
-    private AdminException noResponse(HttpRequest request, String cause) {
+    private AdminException noResponse(boolean isChange, String cause) {
         return new AdminException(
                 ExitCode.UNREACHABLE,
-                request.method().equals("GET") ? "unreachable" : "outcome_unknown",
+                isChange ? "outcome_unknown" : "unreachable",
                 "no response from " + file.url() + " (" + cause + ")"
-                        + (request.method().equals("GET") ? "" : ", so the change may have been applied anyway") + "; "
+                        + (isChange ? ", so the change may have been applied anyway" : "") + "; "
                         + checkUrl());
     }
 

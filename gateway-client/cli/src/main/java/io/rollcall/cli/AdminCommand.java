@@ -57,6 +57,7 @@ abstract class AdminCommand implements Callable<Integer> {
                     }
                     Thread.sleep(AdminClient.RETRY_DELAY.toMillis());
                 },
+                System::nanoTime,
                 output);
     }
 

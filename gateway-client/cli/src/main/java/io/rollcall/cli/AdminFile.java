@@ -71,7 +71,7 @@ record AdminFile(
                 ExitCode.CREDENTIALS,
                 "no administrator credentials in "
                         + paths.stream().map(Path::toString).collect(Collectors.joining(" or "))
-                        + "; pass the admin.json that rollcall-gateway init wrote with --admin, or run"
+                        + "; pass the admin.json that 'rollcall-gateway init' wrote with --admin, or run"
                         + " 'rollcall-gateway reset-admin-token'");
     }
 

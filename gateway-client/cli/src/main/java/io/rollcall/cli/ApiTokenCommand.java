@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "api-token",
         synopsisSubcommandLabel = "COMMAND",
         description = "Manages API tokens, with which tenants and programs use the API.",
-        subcommands = {ApiTokenCommand.Create.class, ApiTokenCommand.ListAll.class, ApiTokenCommand.Remove.class},
+        subcommands = {ApiTokenCommand.Create.class, ApiTokenCommand.ListAll.class, ApiTokenCommand.Revoke.class},
         footer = "  rollcall api-token list")
 final class ApiTokenCommand {
 
@@ -47,8 +49,12 @@ final class ApiTokenCommand {
         @Option(names = "--role", paramLabel = "ROLE", description = "viewer, operator or (by default) administrator.")
         private String role = "administrator";
 
-        @Option(names = "--days", paramLabel = "N", description = "Lifetime in days, 1 to 366. Default: 90.")
-        private int days = 90;
+        @Option(
+                names = "--lifetime",
+                paramLabel = "DURATION",
+                converter = SecondsConverter.class,
+                description = "How long the token can be used, 1d to 366d. Default: 90d.")
+        private long lifetime = Duration.ofDays(90).toSeconds();
 
         @Option(names = "--output", required = true, paramLabel = "FILE", description = "File to create.")
         private Path file = Path.of("");
@@ -71,13 +77,22 @@ final class ApiTokenCommand {
 
         private void create(AdminClient api) {
             Map<String, ?> body = Map.of(
-                    "name", name, "role", role, "namespaces", namespaces, "all_namespaces", isGlobal, "days", days);
+                    "name",
+                    name,
+                    "role",
+                    role,
+                    "namespaces",
+                    namespaces,
+                    "all_namespaces",
+                    isGlobal,
+                    "lifetime",
+                    lifetime);
             try {
                 // The secret is sent only once, so the file comes first. Only its owner can read a temporary file.
                 Path unfinished = Files.createTempFile(file.toAbsolutePath().getParent(), ".api-token", "");
                 try {
                     Files.writeString(
-                            unfinished, api.file().jsonWith(text(api.send("POST", "/tokens", body), "secret")));
+                            unfinished, api.file().jsonWith(text(api.send("POST", "/api-tokens", body), "secret")));
                     Files.move(unfinished, file);
                 } finally {
                     Files.deleteIfExists(unfinished);
@@ -92,8 +107,8 @@ final class ApiTokenCommand {
         private void requireSame(AdminClient api) {
             Map<String, String> wanted = new HashMap<>();
             (isGlobal ? List.of("*") : namespaces).forEach(namespace -> wanted.put(namespace, role));
-            if (api.get("/tokens")
-                    .path("tokens")
+            if (api.get("/api-tokens")
+                    .path("api_tokens")
                     .valueStream()
                     .noneMatch(token -> text(token, "name").equalsIgnoreCase(name)
                             && roles(token).equals(wanted))) {
@@ -111,7 +126,7 @@ final class ApiTokenCommand {
         @Override
         void run(AdminClient api) {
             printList(
-                    api.get("/tokens").path("tokens"),
+                    api.get("/api-tokens").path("api_tokens"),
                     List.of("NAME", "EXPIRES", "ACCESS"),
                     token -> List.of(
                             text(token, "name"),
@@ -122,15 +137,25 @@ final class ApiTokenCommand {
         }
     }
 
-    @Command(name = "remove", description = "Removes an API token.", footer = "  rollcall api-token remove alpha-admin")
-    static final class Remove extends AdminCommand {
+    @Command(name = "revoke", description = "Revokes an API token.", footer = "  rollcall api-token revoke alpha-admin")
+    static final class Revoke extends AdminCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name = "";
 
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
         @Override
         void run(AdminClient api) {
-            api.send("DELETE", "/tokens/" + NamespacedCommand.segment(name), Map.of());
-            output.print(Map.of("name", name, "removed", true), "API token " + name + " removed");
+            String path = "/api-tokens/" + NamespacedCommand.segment(name) + "/revoke";
+            confirmation.require(
+                    output,
+                    "Revoke the API token " + name + "?",
+                    List.of(
+                            "Every program and every admin.json that uses this token stops working immediately. This cannot be undone.",
+                            "The accounts, tokens and identities that were created with it keep their access."));
+            api.send("POST", path, Map.of());
+            output.print(Map.of("name", name, "revoked", true), "API token " + name + " revoked");
         }
     }
 

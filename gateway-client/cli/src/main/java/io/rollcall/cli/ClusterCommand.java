@@ -1,58 +1,49 @@
 package io.rollcall.cli;
 
-import io.rollcall.client.GatewayClient;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import io.rollcall.text.Consequences;
+import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Option;
 
-/** A command that uses the administration API if it names a namespace, and the node port otherwise. */
-abstract class ClusterCommand extends AdminCommand {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "NAMESPACE",
-            description = "Name of the namespace. With it, the command uses admin.json instead of --credentials.")
-    private @Nullable String namespace;
+/** The subcommands of {@code rollcall cluster}. */
+@Command(
+        name = "cluster",
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Shows and corrects a cluster's leader, and resets the cluster.",
+        subcommands = {
+            LeaderCommand.class,
+            ReportLeaderCommand.class,
+            ClusterCommand.ClearLeader.class,
+            ResetCommand.class
+        },
+        footer = "  rollcall cluster leader alpha")
+final class ClusterCommand {
 
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
+    private ClusterCommand() {}
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+    @Command(
+            name = "clear-leader",
+            description = {
+                "Clears the recorded leader and term, and keeps the cluster running.",
+                "Use this command if a wrong term blocks the real leader's reports. First stop or revoke the node that reported that term."
+            },
+            footer = "  rollcall cluster clear-leader alpha --reason 'wrong term'")
+    static final class ClearLeader extends NamespacedCommand {
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
+        private String reason = DEFAULT_REASON;
 
-    abstract void run(GatewayClient client);
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
 
-    @Override
-    public Integer call() {
-        // An option that is silently ignored could direct the command to another gateway than the user intends.
-        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-            String name = option.longestName();
-            if (namespace == null && name.equals("--admin")) {
-                throw new IllegalArgumentException("--admin requires the argument NAMESPACE");
-            }
-            if (namespace != null
-                    && Objects.requireNonNull(spec.mixins().get("gateway")).findOption(name) != null) {
-                throw new IllegalArgumentException("give either NAMESPACE, which uses admin.json, or " + name);
-            }
+        @Override
+        void run(AdminClient api) {
+            api.get(path("status")); // Fails for an unknown namespace before the user is asked.
+            confirmation.require(
+                    output, "Clear the leader and term of " + namespace + "?", Consequences.OF_CLEARING_THE_LEADER);
+            api.send("POST", path("clear-leader"), Map.of("reason", reason));
+            output.print(
+                    Map.of("namespace", namespace, "cleared", true), "leader and term of " + namespace + " cleared");
         }
-        if (namespace != null) {
-            run(client());
-        } else if (!gateway.hasCredentials()) {
-            throw new IllegalArgumentException(
-                    "missing credentials; name a NAMESPACE to use admin.json, or pass --credentials DIR");
-        } else {
-            try (GatewayClient client = gateway.open()) {
-                run(client);
-            }
-        }
-        return exitCode;
-    }
-
-    /** Returns the API's path of the namespace. */
-    final String path() {
-        return "/namespaces/" + NamespacedCommand.segment(Objects.requireNonNull(namespace));
     }
 }

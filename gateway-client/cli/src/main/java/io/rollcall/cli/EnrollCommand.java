@@ -53,8 +53,9 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     @Parameters(
             arity = "0..1",
             paramLabel = "JOIN-TOKEN",
-            description = "The output of 'rollcall token create'. Other users can see a command's arguments, so on a"
-                    + " shared machine, pass - to read standard input, or set ROLLCALL_JOIN_TOKEN.")
+            description =
+                    "The output of 'rollcall join-token create'. Other users can see a command's arguments, so on a"
+                            + " shared machine, pass - to read standard input, or set ROLLCALL_JOIN_TOKEN.")
     private @Nullable String joinToken;
 
     @Option(
@@ -91,10 +92,9 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "10",
-            description = "Time to wait for the gateways in seconds, 1 to 300. Default: 10.")
-    private int timeout;
+            paramLabel = "DURATION",
+            description = "Time to wait for the gateways, 1s to 5m. Default: 10s.")
+    private Duration timeout = Duration.ofSeconds(10);
 
     @Override
     public Integer call() throws Exception {
@@ -107,10 +107,10 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     }
 
     private int run(Optional<String> token) throws InterruptedException {
-        Enrollment enrollment = Enrollment.in(directory, Duration.ofSeconds(timeout));
+        Enrollment enrollment = Enrollment.in(directory, timeout);
         if (token.isEmpty() && (enrollment.state().isEmpty() || kubernetesToken != null || shouldReplace)) {
             throw new IllegalArgumentException("missing join token; to enroll " + directory
-                    + ", pass the output of 'rollcall token create', or set ROLLCALL_JOIN_TOKEN");
+                    + ", pass the output of 'rollcall join-token create', or set ROLLCALL_JOIN_TOKEN");
         }
         if (token.isPresent()) {
             report(enroll(enrollment, token.get()));

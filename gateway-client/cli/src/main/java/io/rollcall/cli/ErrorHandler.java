@@ -7,6 +7,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.text.Printable;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -37,33 +38,36 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
 
     @Override
     public int handleParseException(ParameterException problem, String[] arguments) {
-        return fail(problem.getCommandLine(), problem.getMessage() + hint(problem) + " (see --help)", ExitCode.USAGE);
+        return fail(
+                problem.getCommandLine(),
+                problem.getMessage() + hint(problem, List.of(arguments)) + " (see --help)",
+                ExitCode.USAGE);
     }
 
-    private static String hint(ParameterException problem) {
+    private static String hint(ParameterException problem, List<String> given) {
         CommandLine line = problem.getCommandLine();
         if (!line.getSubcommands().isEmpty()) {
             return "; the commands are "
                     + String.join(", ", line.getSubcommands().keySet());
         }
-        if (!(problem instanceof UnmatchedArgumentException unmatched)) {
-            return "";
+        if (line.getCommand() instanceof NamespacedCommand && hasOption(given, "--credentials")) {
+            return "; this command needs a NAMESPACE and admin.json instead of --credentials";
         }
-        // These two commands are easy to confuse.
-        String command = line.getCommandSpec().qualifiedName();
-        if (command.equals("rollcall nodes") && !unmatched.isUnknownOption()) {
-            return "; --credentials determines the namespace. To list a namespace's enrolled nodes as an administrator,"
-                    + " run 'rollcall node list NAMESPACE'";
-        }
-        if (command.equals("rollcall node list") && unmatched.getUnmatched().contains("--credentials")) {
-            return "; to list the running nodes with a node's credentials, run 'rollcall nodes'";
-        }
-        if (line.getCommand() instanceof GatewayCommand
-                && unmatched.getUnmatched().contains("--admin")) {
-            return "; this command needs --credentials. For an operator's credentials, run"
-                    + " 'rollcall token create NAMESPACE --operator NAME' and then 'rollcall enroll'";
+        boolean isInGroup = line.getParent() != null && line.getParent().getParent() != null;
+        boolean hasExtraArgument = problem instanceof UnmatchedArgumentException extra && !extra.isUnknownOption();
+        if (isInGroup
+                && !(line.getCommand() instanceof AdminCommand)
+                && (hasExtraArgument || hasOption(given, "--admin"))) {
+            return "; this command needs --credentials, which determine the namespace"
+                    + (line.getCommand() instanceof ReportLeaderCommand
+                            ? ""
+                            : ". For a reader's credentials, run 'rollcall join-token create NAMESPACE --reader NAME' and then 'rollcall enroll'");
         }
         return "";
+    }
+
+    private static boolean hasOption(List<String> arguments, String name) {
+        return arguments.stream().anyMatch(argument -> argument.equals(name) || argument.startsWith(name + "="));
     }
 
     @Override

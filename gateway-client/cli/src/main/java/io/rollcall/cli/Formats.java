@@ -1,17 +1,20 @@
 package io.rollcall.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayException;
-import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
 import io.rollcall.net.HostPort;
+import io.rollcall.process.SupervisorStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -20,40 +23,41 @@ final class Formats {
 
     private Formats() {}
 
-    static Map<String, Object> node(Node node) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", node.id());
-        json.put("status", status(node));
-        json.put("host", node.host());
-        json.put("port", node.port());
-        json.put("capabilities", node.capabilities());
-        json.put("metadata", node.metadata());
-        json.put("last_seen", node.lastSeen().toString());
-        json.put("joined_at", node.joinedAt().toString());
-        json.put("epoch", node.epoch());
-        json.put("joining", node.joining());
-        json.put("unready", node.unready());
-        json.put("leader_eligible", node.leaderEligible());
-        return json;
-    }
-
     static String status(Node node) {
         return node.status().name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns those of the words "joining", "unready" and "ineligible" that apply to the node. */
-    static List<String> roles(Node node) {
+    static List<String> roles(JsonNode node) {
         List<String> roles = new ArrayList<>();
-        if (node.joining()) {
+        if (node.path("joining").asBoolean()) {
             roles.add("joining");
-        }
-        if (node.unready()) {
+        } else if (holdsLease(node) && !node.path("ready").asBoolean()) {
             roles.add("unready");
         }
-        if (!node.leaderEligible()) {
+        if (!node.path("leader_eligible").asBoolean(true)) {
             roles.add("ineligible");
         }
         return roles;
+    }
+
+    static boolean holdsLease(JsonNode node) {
+        return List.of("active", "suspected").contains(node.path("status").asText());
+    }
+
+    static List<String> capabilities(JsonNode node) {
+        return node.path("capabilities").valueStream().map(JsonNode::asText).toList();
+    }
+
+    /** Returns what a node waits for, or an empty string. The supervisor of a stopped server states its own reason. */
+    static String progress(JsonNode node) {
+        String summary = node.at("/waiting/summary").asText();
+        if (!node.at("/waiting/reason").asText().equals(NodeJson.SERVER_STOPPED)) {
+            return summary;
+        }
+        Map<String, String> metadata = new HashMap<>();
+        node.path("metadata").forEachEntry((key, value) -> metadata.put(key, value.asText()));
+        return SupervisorStatus.of(metadata).describeWait().orElse(summary);
     }
 
     /** Describes why a session or a watch is retrying. Refused credentials are not an outage of the gateway. */
@@ -67,32 +71,32 @@ final class Formats {
         return HostPort.text(node.host(), node.port());
     }
 
-    static Map<String, Object> leadership(Leadership leadership) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("leader", leadership.leader().map(Formats::node).orElse(null));
-        json.put("term", leadership.term());
-        json.put("conflict", leadership.conflict().map(Formats::conflict).orElse(null));
-        json.putAll(revision(leadership.revision()));
-        json.putAll(age(leadership.age()));
-        return json;
+    /** Returns an empty string for a node that is not registered. */
+    static String address(JsonNode node) {
+        return node.has("port")
+                ? HostPort.text(node.path("host").asText(), node.path("port").asInt())
+                : "";
     }
 
-    static String conflict(Leadership.Conflict conflict) {
-        if (conflict.term() == 0) {
-            return "nodes " + conflict.leaderId() + " and " + conflict.claimantId()
-                    + " both keep reporting themselves as the leader; the cluster has probably split";
+    /** Describes a conflict between leader reports, or returns empty if the JSON value is null. */
+    static Optional<String> conflict(JsonNode conflict) {
+        if (!conflict.isObject()) {
+            return Optional.empty();
         }
-        return "node " + conflict.reportedBy() + " reported node " + conflict.claimantId() + " as the leader of term "
-                + conflict.term() + ", but the recorded leader is node " + conflict.leaderId();
+        long term = conflict.path("term").asLong();
+        int leader = conflict.path("leader_id").asInt();
+        int claimant = conflict.path("claimant_id").asInt();
+        return Optional.of(
+                term == 0
+                        ? "nodes " + leader + " and " + claimant
+                                + " both keep reporting themselves as the leader; the cluster has probably split"
+                        : "node " + conflict.path("reported_by").asInt() + " reported node " + claimant
+                                + " as the leader of term " + term + ", but the recorded leader is node " + leader);
     }
 
     /** Returns the number of nodes with the status "active". The gateway's own count includes suspected nodes. */
     static int activeCount(Stats stats) {
         return stats.active() - stats.suspected();
-    }
-
-    static String nodeCounts(Stats stats) {
-        return activeCount(stats) + " active, " + stats.suspected() + " suspected, " + stats.failed() + " failed";
     }
 
     static Map<String, Object> revision(Revision revision) {
@@ -105,6 +109,13 @@ final class Formats {
 
     static Map<String, Object> age(Duration age) {
         return Map.of("state_age_ms", age.toMillis());
+    }
+
+    /** Returns an object's fields, followed by the age of the gateway's state. */
+    static Map<String, Object> withAge(JsonNode object, Duration age) {
+        Map<String, Object> json = new LinkedHashMap<>(Json.fields(object));
+        json.putAll(age(age));
+        return json;
     }
 
     static String staleness(Duration age) {

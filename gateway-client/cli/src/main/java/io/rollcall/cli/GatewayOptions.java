@@ -62,10 +62,9 @@ final class GatewayOptions {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "10",
-            description = "Timeout for each call in seconds, 1 to 300. Default: 10.")
-    private int timeout;
+            paramLabel = "DURATION",
+            description = "Timeout for each call, 1s to 5m. Default: 10s.")
+    private Duration timeout = Duration.ofSeconds(10);
 
     List<String> targets() {
         return targets != null
@@ -97,7 +96,7 @@ final class GatewayOptions {
     }
 
     Duration timeout() {
-        return Duration.ofSeconds(timeout);
+        return timeout;
     }
 
     /** @throws IllegalArgumentException if the options do not specify all four credential files */

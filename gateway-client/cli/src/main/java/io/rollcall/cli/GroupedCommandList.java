@@ -10,8 +10,8 @@ final class GroupedCommandList implements IHelpSectionRenderer {
     /** The headings, by the first command of their group. */
     private static final Map<String, String> HEADINGS = Map.of(
             "enroll", "Run a node:",
-            "nodes", "Inspect and operate a cluster, with the credentials of a node, operator or reader:",
-            "namespace", "Administer the gateway, with an API token (see --admin):",
+            "status", "Inspect and operate a cluster (NAMESPACE uses admin.json, --credentials the node port):",
+            "namespace", "Administer the gateway, with admin.json:",
             "completion", "Set up the shell:");
 
     @Override

@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         exitCodeList = {
             "0:success",
             "1:the gateway refused the call, or 'run' refused to continue",
-            "2:invalid arguments",
+            "2:invalid arguments, or a change was not confirmed",
             "3:no gateway is reachable",
             "4:the credentials are invalid or were refused",
             "5:the node, namespace or token was not found, or there is no leader",
@@ -49,17 +50,12 @@ public final class Main {
         COMMANDS.put("run", RunCommand.class);
         COMMANDS.put("register", RegisterCommand.class);
         COMMANDS.put("doctor", DoctorCommand.class);
-        COMMANDS.put("nodes", NodesCommand.class);
-        COMMANDS.put("leader", LeaderCommand.class);
-        COMMANDS.put("watch", WatchCommand.class);
-        COMMANDS.put("stats", StatsCommand.class);
-        COMMANDS.put("remove", RemoveCommand.class);
-        COMMANDS.put("reset-bootstrap", ResetBootstrapCommand.class);
-        COMMANDS.put("report-leader", ReportLeaderCommand.class);
+        COMMANDS.put("status", StatusCommand.class);
+        COMMANDS.put("node", NodeCommand.class);
+        COMMANDS.put("cluster", ClusterCommand.class);
         COMMANDS.put("xds", XdsCommand.class);
         COMMANDS.put("namespace", NamespaceCommand.class);
-        COMMANDS.put("token", TokenCommand.class);
-        COMMANDS.put("node", NodeCommand.class);
+        COMMANDS.put("join-token", JoinTokenCommand.class);
         COMMANDS.put("api-token", ApiTokenCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
     }
@@ -125,7 +121,8 @@ public final class Main {
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
         return line.setExpandAtFiles(false)
                 .setUsageHelpAutoWidth(true)
-                .registerConverter(Path.class, new PathConverter());
+                .registerConverter(Path.class, new PathConverter())
+                .registerConverter(Duration.class, new DurationConverter());
     }
 
     private static void addCommonHelp(CommandLine parent) {

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.rollcall.text.Consequences;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +21,8 @@ import picocli.CommandLine.Option;
             NamespaceCommand.ListAll.class,
             NamespaceCommand.Show.class,
             NamespaceCommand.Configure.class,
-            DeleteNamespaceCommand.class,
             NamespaceCommand.RotateCa.class,
-            NamespaceCommand.ClearLeader.class
+            DeleteNamespaceCommand.class
         },
         footer = "  rollcall namespace create alpha")
 final class NamespaceCommand {
@@ -38,7 +38,7 @@ final class NamespaceCommand {
             footer = {
                 "  rollcall namespace create alpha",
                 "  rollcall namespace create cache --bootstrap-policy when-empty",
-                "  rollcall namespace create alpha " + NamespaceOptions.KUBERNETES_EXAMPLE
+                "  rollcall namespace create alpha --kubernetes namespace=db,service-account=raft,stateful-set=raft,node-ids=1-5"
             })
     static final class Create extends NamespacedCommand {
         @Mixin
@@ -56,7 +56,7 @@ final class NamespaceCommand {
                     created.hasNonNull("kubernetes_join_token")
                             ? "Pods enroll with this join token, which contains no secret: "
                                     + text(created, "kubernetes_join_token")
-                            : "To enroll a node, create a join token: rollcall token create " + namespace
+                            : "To enroll a node, create a join token: rollcall join-token create " + namespace
                                     + adminOption());
         }
     }
@@ -142,31 +142,25 @@ final class NamespaceCommand {
                 description = "Takes the next step of the current rotation without waiting for outdated nodes.")
         private boolean force;
 
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
         @Override
         void run(AdminClient api) {
+            if (immediately || force) {
+                confirmation.require(
+                        output,
+                        "Rotate the CA of " + namespace + " without waiting for its nodes?",
+                        List.of(
+                                immediately
+                                        ? "The new CA starts to issue credentials."
+                                        : "The new CA starts to issue credentials. If it already does, the old CA's certificates stop working.",
+                                Consequences.OF_FORCING_A_ROTATION));
+            }
             ManagedNamespaceFormat.print(
                     output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately, "force", force)));
             output.note("The rotation completes automatically. To follow it, run: rollcall node list " + namespace
                     + adminOption());
-        }
-    }
-
-    @Command(
-            name = "clear-leader",
-            description = {
-                "Clears the recorded leader and term, and keeps the cluster running.",
-                "Use this command if a wrong term blocks the real leader's reports. First stop or revoke the node that reported that term."
-            },
-            footer = "  rollcall namespace clear-leader alpha --reason 'wrong term'")
-    static final class ClearLeader extends NamespacedCommand {
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
-        private String reason = DEFAULT_REASON;
-
-        @Override
-        void run(AdminClient api) {
-            api.send("POST", path("clear-leader"), Map.of("reason", reason));
-            output.print(
-                    Map.of("namespace", namespace, "cleared", true), "leader and term of " + namespace + " cleared");
         }
     }
 }

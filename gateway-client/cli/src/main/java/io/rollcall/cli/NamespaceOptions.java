@@ -16,9 +16,6 @@ import picocli.CommandLine.Option;
 /** The settings of a namespace, as options of {@code namespace create} and {@code namespace configure}. */
 final class NamespaceOptions {
 
-    static final String KUBERNETES_EXAMPLE =
-            "--kubernetes namespace=db,service-account=raft,stateful-set=raft,node-ids=1-5";
-
     /** The keys of {@code --kubernetes}, which are the API's field names with hyphens. */
     static final List<String> RULE_KEYS =
             List.of("namespace", "service-account", "stateful-set", "node-ids", "issuer", "jwks");

@@ -1,74 +1,26 @@
 package io.rollcall.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.net.HostPort;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The subcommands of {@code rollcall node}. {@link NodesCommand} shows the members as a node discovers them. */
+/** The subcommands of {@code rollcall node}. */
 @Command(
         name = "node",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Lists, removes and revokes nodes.",
-        subcommands = {NodeCommand.ListAll.class, NodeCommand.Remove.class, NodeCommand.Revoke.class},
+        description = "Lists, watches, evicts, revokes and removes nodes.",
+        subcommands = {
+            NodeListCommand.class,
+            WatchCommand.class,
+            EvictCommand.class,
+            NodeCommand.Revoke.class,
+            NodeCommand.Remove.class
+        },
         footer = "  rollcall node list alpha")
 final class NodeCommand {
 
     private NodeCommand() {}
-
-    @Command(
-            name = "list",
-            description = "Lists a namespace's running and offline nodes, and its enrolled operators and readers.",
-            footer = {"  rollcall node list alpha", "  rollcall node list alpha --state offline --search gpu"})
-    static final class ListAll extends NamespacedCommand {
-
-        @Option(
-                names = "--state",
-                paramLabel = "STATE",
-                description = "One of active, suspected, failed, offline, ephemeral, outdated, expired and revoked.")
-        private String state = "";
-
-        @Option(
-                names = "--search",
-                paramLabel = "TEXT",
-                description = "An id, or part of a name, address or metadata entry.")
-        private String search = "";
-
-        @Override
-        void run(AdminClient api) {
-            String query = "?state=" + URLEncoder.encode(state, StandardCharsets.UTF_8) + "&text="
-                    + URLEncoder.encode(search, StandardCharsets.UTF_8);
-            printList(
-                    api.get(path("nodes") + query).path("nodes"),
-                    List.of("NODE", "NAME", "STATUS", "ADDRESS", "CREDENTIALS", "LAST RENEWAL"),
-                    node -> List.of(
-                            text(node, "identity"),
-                            text(node, "name"),
-                            text(node, "status") + flag(node, "leader"),
-                            node.has("port")
-                                    ? HostPort.text(
-                                            text(node, "ip_address"),
-                                            node.path("port").asInt())
-                                    : "-",
-                            credentials(node.path("enrollment")),
-                            time(node.path("enrollment"), "renewed_at")));
-        }
-
-        private static String credentials(JsonNode enrollment) {
-            return enrollment.path("state").asText("external")
-                    + flag(enrollment, "ephemeral")
-                    + flag(enrollment, "outdated");
-        }
-
-        private static String flag(JsonNode object, String field) {
-            return object.path(field).asBoolean() ? "," + field : "";
-        }
-    }
 
     /** A command that changes a selection of nodes. */
     abstract static class Change extends NamespacedCommand {
@@ -80,27 +32,20 @@ final class NodeCommand {
                 description = "Up to 100 of: a node id, node/ID, operator/NAME or reader/NAME.")
         private List<String> nodes = List.of();
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
-        private String reason = DEFAULT_REASON;
+        @Mixin
+        private NodeChange change = new NodeChange();
 
         final void send(AdminClient api, String route, String outcome) {
-            JsonNode changed = api.send("POST", path(route), Map.of("nodes", nodes, "reason", reason));
-            for (JsonNode node : changed.path("nodes")) {
-                output.print(Json.fields(node), text(node, "identity") + " " + outcome);
-                if (node.hasNonNull("revoked_join_token_id")) {
-                    output.note("Join token " + text(node, "revoked_join_token_id")
-                            + " was revoked too, because the node could use it to enroll under another id.");
-                }
-            }
+            change.send(api, output, path(route), nodes, outcome);
         }
     }
 
     @Command(
             name = "remove",
             description = {
-                "Removes retired nodes and frees their ids, even revoked ones.",
-                "An enrolled node loses its key. If it is running, it may stay in its cluster, so stop or revoke it first.",
-                "A node with an external CA leaves its cluster, and can register again when it is restarted."
+                "Deletes the keys of stopped nodes, and frees their IDs, even revoked ones.",
+                "Refuses a node that holds a lease, so stop or revoke it first. The machine of a member with a disk could return with its old data, so revoke such a member instead.",
+                "A failed node with an external CA is only dropped from the list."
             },
             footer = "  rollcall node remove alpha 3 4 5")
     static final class Remove extends Change {

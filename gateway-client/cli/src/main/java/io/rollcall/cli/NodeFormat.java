@@ -1,6 +1,6 @@
 package io.rollcall.cli;
 
-import io.rollcall.client.Node;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.text.Printable;
 import java.util.List;
 import java.util.Optional;
@@ -9,17 +9,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A template for {@code nodes --format}, which prints one line per node. Placeholders in braces are replaced with the
+ * A template for {@code node list --format}, which prints one line per node. Placeholders in braces are replaced with the
  * node's values.
  *
  * <pre>
- *   template: {host} node-{node}.example.org
+ *   template: {host} node-{node_id}.example.org
  *   output:   10.0.0.7 node-7.example.org
  * </pre>
  */
 final class NodeFormat {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
-    private static final List<String> NAMES = List.of("node", "host", "port", "address", "status");
+    private static final List<String> NAMES = List.of("node_id", "host", "port", "address", "status");
     private static final String METADATA_PREFIX = "metadata.";
 
     private final String format;
@@ -36,8 +36,8 @@ final class NodeFormat {
         }
     }
 
-    /** Formats a node. Returns empty if the node lacks a metadata key that the format uses. */
-    Optional<String> line(Node node) {
+    /** Formats a node. Returns empty if the node lacks a value that the format uses. */
+    Optional<String> line(JsonNode node) {
         StringBuilder line = new StringBuilder();
         Matcher matcher = PLACEHOLDER.matcher(format);
         while (matcher.find()) {
@@ -50,14 +50,13 @@ final class NodeFormat {
         return Optional.of(matcher.appendTail(line).toString());
     }
 
-    private static @Nullable String value(Node node, String name) {
-        return switch (name) {
-            case "node" -> Integer.toString(node.id());
-            case "host" -> node.host();
-            case "port" -> Integer.toString(node.port());
-            case "address" -> Formats.address(node);
-            case "status" -> Formats.status(node);
-            default -> node.metadata().get(name.substring(METADATA_PREFIX.length()));
-        };
+    private static @Nullable String value(JsonNode node, String name) {
+        if (name.equals("address")) {
+            return node.has("port") ? Formats.address(node) : null;
+        }
+        JsonNode value = name.startsWith(METADATA_PREFIX)
+                ? node.path("metadata").get(name.substring(METADATA_PREFIX.length()))
+                : node.get(name);
+        return value == null ? null : value.asText();
     }
 }

@@ -124,8 +124,8 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
     public void registered(Registration registration) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("event", "registered");
-        json.put("node", registration.nodeId());
-        json.put("leader", registration.leader().map(Node::id).orElse(null));
+        json.put("node_id", registration.nodeId());
+        json.put("leader_id", registration.leader().map(Node::id).orElse(null));
         json.put("members", registration.members().stream().map(Node::id).toList());
         json.put("term", registration.term());
         json.putAll(Formats.revision(registration.revision()));
@@ -159,7 +159,7 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
 
     @Override
     public void removed() {
-        terminate("removed", "this node was removed");
+        terminate("removed", "this node was evicted or revoked");
     }
 
     private void terminate(String event, String text) {

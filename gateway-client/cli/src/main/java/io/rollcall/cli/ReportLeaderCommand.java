@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "report-leader",
         description = "Reports the cluster's leader. Requires the credentials of a ready member.",
-        footer = "  rollcall report-leader 2 --term 5 --credentials alpha/node-2")
+        footer = "  rollcall cluster report-leader 2 --term 5 --credentials alpha/node-2")
 final class ReportLeaderCommand extends GatewayCommand {
 
     @Parameters(paramLabel = "NODE", description = "Node ID of the leader.")
@@ -38,7 +38,7 @@ final class ReportLeaderCommand extends GatewayCommand {
     private static Map<String, Object> json(LeaderReport report) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("accepted", report.accepted());
-        json.put("leader", Formats.idOrNull(report.leaderId()));
+        json.put("leader_id", Formats.idOrNull(report.leaderId()));
         json.put("term", report.term());
         json.put("message", report.message());
         return json;

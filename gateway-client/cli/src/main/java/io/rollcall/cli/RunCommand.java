@@ -89,21 +89,21 @@ final class RunCommand extends GatewayCommand {
 
     @Option(
             names = "--check-interval",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             converter = SecondsConverter.class,
             description = "Time between checks. Default: 5s.")
     private long checkInterval = 5;
 
     @Option(
             names = "--check-timeout",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             converter = SecondsConverter.class,
             description = "Time after which a check is killed, and fails. Default: 20s.")
     private long checkTimeout = 20;
 
     @Option(
             names = "--stop-timeout",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             converter = SecondsConverter.class,
             description = "Time for a clean stop, after which the server is killed. Default: 2m.")
     private long stopTimeout = 120;

@@ -1,6 +1,5 @@
 package io.rollcall.cli;
 
-import io.rollcall.text.Durations;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -9,12 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 final class SecondsConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
-        Duration duration;
-        try {
-            duration = Durations.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(String.valueOf(e.getMessage()));
-        }
+        Duration duration = new DurationConverter().convert(text);
         if (duration.toNanosPart() != 0) {
             throw new TypeConversionException("expected whole seconds");
         }

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Option;
             "Prints the current state and then each change until interrupted. Reconnects after an outage.",
             "Fails if the gateway refuses to start the watch."
         },
-        footer = "  rollcall watch --json")
+        footer = "  rollcall node watch --json")
 final class WatchCommand extends GatewayCommand implements WatchListener {
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
@@ -41,7 +43,7 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     // Only the watch's thread uses these fields.
     private boolean hasStarted;
     private int changeCount;
-    private Map<Integer, NodeWait> waits = Map.of();
+    private Map<Integer, String> waits = Map.of();
 
     @Override
     public Integer call() throws Exception {
@@ -63,10 +65,11 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     @Override
     public void snapshot(ClusterView view) {
         hasStarted = true;
-        view.nodes().values().forEach(this::printNode);
+        NodeJson nodes = new NodeJson(view);
+        view.nodes().values().forEach(node -> printNode(nodes.of(node)));
         view.leaderNode().ifPresent(node -> printLeader(view.leader()));
         waits = Map.of();
-        printWaits(view);
+        printWaits(view, nodes);
         Revision revision = view.revision();
         Map<String, Object> json = event("snapshot");
         json.putAll(Formats.revision(revision));
@@ -78,62 +81,67 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
 
     @Override
     public void changed(List<ClusterChange> changed, ClusterView view) {
+        NodeJson nodes = new NodeJson(view);
         for (ClusterChange change : changed) {
             if (changeCount < count) {
                 changeCount++;
-                print(change);
+                print(change, nodes);
             }
         }
         if (changeCount >= count) {
             shutdown.countDown();
         } else {
-            printWaits(view);
+            printWaits(view, nodes);
         }
     }
 
     /** Prints the waits that are new. A node's wait also depends on the other nodes and on the bootstrap state. */
-    private void printWaits(ClusterView view) {
-        Map<Integer, NodeWait> before = waits;
-        waits = NodeWait.of(view);
-        waits.forEach((node, wait) -> {
-            if (!wait.equals(before.get(node))) {
+    private void printWaits(ClusterView view, NodeJson nodes) {
+        Map<Integer, String> before = waits;
+        waits = new HashMap<>();
+        for (Node node :
+                view.allNodes().values().stream().filter(nodes::isWaiting).toList()) {
+            JsonNode fields = nodes.of(node);
+            String progress = Formats.progress(fields);
+            waits.put(node.id(), progress);
+            if (!progress.equals(before.get(node.id()))) {
                 Map<String, Object> json = event("waiting");
-                json.put("node", node);
-                json.put("waiting", wait.reason());
-                print(json, "node " + node + ": " + wait.text());
+                json.put("node_id", node.id());
+                json.put("waiting", fields.path("waiting"));
+                print(json, "node " + node.id() + ": " + progress);
             }
-        });
+        }
     }
 
-    private void print(ClusterChange change) {
+    private void print(ClusterChange change, NodeJson nodes) {
         if (change instanceof ClusterChange.NodeChanged it) {
-            printNode(it.node());
+            printNode(nodes.of(it.node()));
         } else if (change instanceof ClusterChange.NodeRemoved it) {
             Map<String, Object> json = event("removed");
-            json.put("node", it.nodeId());
+            json.put("node_id", it.nodeId());
             print(json, "node " + it.nodeId() + " removed");
         } else if (change instanceof ClusterChange.LeaderChanged it) {
             printLeader(it.leader());
         } else if (change instanceof ClusterChange.BootstrapChanged it) {
             Map<String, Object> json = event("bootstrap");
             json.put("epoch", it.bootstrap().epoch());
-            json.put("node", Formats.idOrNull(it.bootstrap().nodeId()));
-            json.put("confirmed", it.bootstrap().confirmed());
+            json.put("node_id", Formats.idOrNull(it.bootstrap().nodeId()));
+            json.put("bootstrap", ClusterJson.phase(it.bootstrap()));
             print(json, bootstrapText(it.bootstrap()));
         }
     }
 
-    private void printNode(Node node) {
+    private void printNode(JsonNode node) {
         Map<String, Object> json = event("node");
-        json.put("node", Formats.node(node));
+        json.put("node", node);
         print(json, nodeText(node));
     }
 
     private void printLeader(ClusterChange.Leader leader) {
         Map<String, Object> json = event("leader");
-        json.put("leader", Formats.idOrNull(leader.nodeId()));
+        json.put("leader_id", Formats.idOrNull(leader.nodeId()));
         json.put("term", leader.term());
-        leader.conflict().ifPresent(conflict -> json.put("conflict", Formats.conflict(conflict)));
+        json.put("conflict", ClusterJson.conflict(leader.conflict()));
         print(json, leaderText(leader));
     }
 
@@ -154,7 +162,7 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
             return;
         }
         Map<String, Object> json = event("outage");
-        json.put("cause", String.valueOf(cause.getMessage()));
+        json.put("message", String.valueOf(cause.getMessage()));
         print(json, Formats.outage(cause));
     }
 
@@ -171,11 +179,12 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
         return new LinkedHashMap<>(Map.of("event", name));
     }
 
-    private static String nodeText(Node node) {
+    private static String nodeText(JsonNode node) {
         List<String> roles = Formats.roles(node);
-        return "node " + node.id() + " " + Formats.status(node)
+        return "node " + node.path("node_id").asInt() + " "
+                + node.path("status").asText()
                 + (roles.isEmpty() ? "" : " (" + String.join(", ", roles) + ")") + " at " + Formats.address(node) + " "
-                + String.join(",", node.capabilities());
+                + String.join(",", Formats.capabilities(node));
     }
 
     private static String leaderText(ClusterChange.Leader leader) {
@@ -183,8 +192,8 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
                         ? "no leader"
                         : "node " + leader.nodeId().getAsInt() + " is the leader")
                 + (leader.term() == 0 ? "" : ", term " + leader.term())
-                + leader.conflict()
-                        .map(conflict -> "; conflict: " + Formats.conflict(conflict))
+                + Formats.conflict(ClusterJson.conflict(leader.conflict()))
+                        .map(conflict -> "; conflict: " + conflict)
                         .orElse("");
     }
 

@@ -11,9 +11,11 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,9 +71,14 @@ class AdminClientTest {
         int port = TestPorts.reserve();
         AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), null, "token");
         AtomicInteger pauses = new AtomicInteger();
-        assertThatThrownBy(() -> new AdminClient(file, pauses::set, new Output()).get("/namespaces"))
-                .hasMessageContaining("start the gateway");
-        assertThat(pauses).hasValue(AdminClient.MAX_CONNECT_ATTEMPTS - 1);
+        // A host that is gone makes each attempt slow, which must not multiply the wait.
+        for (int secondsPerAttempt : List.of(1, 5)) {
+            pauses.set(0);
+            LongSupplier clock = () -> Duration.ofSeconds(secondsPerAttempt).toNanos() * pauses.get();
+            assertThatThrownBy(() -> new AdminClient(file, pauses::set, clock, new Output()).get("/namespaces"))
+                    .hasMessageContaining("start the gateway");
+            assertThat(Duration.ofNanos(clock.getAsLong())).isEqualTo(AdminClient.RETRY_TIMEOUT);
+        }
 
         AdminClient client = new AdminClient(
                 file,
@@ -81,6 +88,7 @@ class AdminClientTest {
                         closeOneConnection(loopback, port);
                     }
                 },
+                () -> 0,
                 new Output());
         assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                 .isInstanceOf(AdminException.class)

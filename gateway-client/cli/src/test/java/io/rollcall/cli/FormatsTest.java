@@ -3,17 +3,14 @@ package io.rollcall.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
-import io.rollcall.client.Node;
-import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
 import io.rollcall.client.testing.FakeGateway;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -34,29 +31,15 @@ class FormatsTest {
                 new Revision("registry", 0, 1, 1),
                 Duration.ZERO);
 
-        assertThat(Formats.nodeCounts(stats)).isEqualTo("3 active, 2 suspected, 4 failed");
-        assertThat(StatsCommand.json("alpha", stats)).containsEntry("active", 3);
+        assertThat(Formats.activeCount(stats)).isEqualTo(3);
     }
 
     @Test
     void aNodesMetadata_cannotAddLinesOrColumnsToATemplate() {
-        Map<String, String> metadata = Map.of("zone", "a\n2\tb");
-        Node node = new Node(
-                1,
-                "10.0.0.1",
-                5000,
-                List.of(),
-                metadata,
-                NodeStatus.ACTIVE,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                1,
-                1,
-                false,
-                false,
-                true);
+        ObjectNode node = Json.object().put("node_id", 1);
+        node.putObject("metadata").put("zone", "a\n2\tb");
 
-        assertThat(new NodeFormat("{node}\t{metadata.zone}").line(node)).contains("1\ta?2?b");
+        assertThat(new NodeFormat("{node_id}\t{metadata.zone}").line(node)).contains("1\ta?2?b");
     }
 
     @Test

@@ -7,7 +7,10 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 class HelpTest {
     @Test
@@ -28,35 +31,62 @@ class HelpTest {
                         "Run a node:",
                         "  register ",
                         "Inspect",
-                        "  watch ",
+                        "  cluster ",
                         "Administer",
-                        "  token ",
+                        "  join-token ",
                         "Set up",
                         "  completion ");
     }
 
     @Test
-    void aUsageError_pointsToTheIntendedCommand() {
-        assertThat(usageError("nodes", "alpha")).contains("run 'rollcall node list NAMESPACE'");
-        assertThat(usageError("node", "list", "--credentials", "node")).contains("run 'rollcall nodes'");
-        assertThat(usageError("token")).contains("the commands are create, list, revoke");
-        assertThat(usageError("nodes", "--jsno")).doesNotContain("node list");
+    void theCommands_formOneTree_withoutAliases() {
+        assertThat(Main.commandLine().getSubcommands().entrySet())
+                .map(command -> (command.getKey() + " "
+                                + String.join(
+                                        "|", command.getValue().getSubcommands().keySet()))
+                        .strip())
+                .containsExactlyInAnyOrder(
+                        "enroll",
+                        "run",
+                        "register",
+                        "status",
+                        "doctor",
+                        "completion",
+                        "node list|watch|evict|revoke|remove",
+                        "cluster leader|report-leader|clear-leader|reset",
+                        "namespace create|apply|list|show|configure|rotate-ca|delete",
+                        "join-token create|list|revoke",
+                        "api-token create|list|revoke",
+                        "xds status|bootstrap|relay");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "join-token, 'the commands are create, list, revoke'",
+        "node revoke 1 --credentials node, needs a NAMESPACE and admin.json",
+        "cluster clear-leader --credentials=node, needs a NAMESPACE and admin.json",
+        "node watch alpha, --reader NAME",
+        "xds status --admin admin.json, --reader NAME",
+        "cluster report-leader 1 --admin admin.json, needs --credentials",
+        "node watch --jsno, '''--jsno'' (see --help)'"
+    })
+    void aUsageError_saysWhatTheCommandNeeds(String command, String hint) {
+        assertThat(usageError(command.split(" "))).contains(hint);
     }
 
     @Test
-    void theCommandThatEndsAWait_hasAllRequiredOptions() {
-        for (String policy : List.of("once", "when-empty")) {
-            String command = NodeWait.remedy(policy).replaceFirst(".*'rollcall ([^']*)'.*", "$1");
+    void everyDuration_needsAUnit() {
+        List<OptionSpec> durations = subcommandsOf(Main.commandLine())
+                .flatMap(command -> command.getCommandSpec().options().stream())
+                .filter(option -> option.longestName().matches(".*(timeout|interval|lifetime|days|seconds)"))
+                .toList();
 
-            assertThat(Main.commandLine().parseArgs(command.split(" ")).hasSubcommand())
-                    .isTrue();
-        }
-    }
-
-    @Test
-    void anAdministratorWhoRunsAnOperatorsCommand_learnsHowToGetTheCredentials() {
-        assertThat(usageError("remove", "1", "--admin", "admin.json")).contains("--operator NAME");
-        assertThat(usageError("remove", "1", "--jsno")).doesNotContain("--operator");
+        assertThat(durations).hasSizeGreaterThan(15).allSatisfy(option -> {
+            String command = option.command().qualifiedName().replace("rollcall ", "");
+            assertThat(option.paramLabel()).isEqualTo("DURATION");
+            assertThat(usageError((command + " " + option.longestName() + "=30").split(" ")))
+                    .contains("expected a duration such as");
+        });
     }
 
     private static String usageError(String... arguments) {

@@ -323,6 +323,6 @@ public final class Enrollment {
 
     private EnrollmentState requireState() {
         return state().orElseThrow(() -> new CredentialsException(
-                directory.path() + " is not enrolled; enroll it with a join token from 'rollcall token create'"));
+                directory.path() + " is not enrolled; enroll it with a join token from 'rollcall join-token create'"));
     }
 }

@@ -315,10 +315,15 @@ public final class GatewayClient implements AutoCloseable {
      * @return the namespace's revision after the reset, which includes the new epoch
      */
     public Revision resetBootstrap(String reason, boolean force) {
+        return resetBootstrap(reason, force, stats().revision().epoch());
+    }
+
+    /** Like {@link #resetBootstrap(String, boolean)}, but fails with {@code EPOCH_MISMATCH} unless this epoch is current. */
+    public Revision resetBootstrap(String reason, boolean force, long epoch) {
         ResetBootstrapRequest request = ResetBootstrapRequest.newBuilder()
                 .setReason(reason)
                 .setForce(force)
-                .setEpoch(stats().revision().epoch())
+                .setEpoch(epoch)
                 .build();
         return Revision.of(calls.call(GatewayServiceGrpc.getResetBootstrapMethod(), request));
     }

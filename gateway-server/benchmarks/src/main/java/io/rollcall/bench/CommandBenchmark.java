@@ -14,11 +14,11 @@ record CommandBenchmark(Testbed testbed) {
             installation.createNamespace(Nodes.NAMESPACE);
             String credentials = "--credentials=" + installation.credentials(1);
             build.run("rollcall", "enroll", installation.createToken(Nodes.NAMESPACE, 1), credentials);
-            nodes.add(build.name(), afterFirstRun(build, "nodes", credentials));
+            nodes.add(build.name(), afterFirstRun(build, "node", "list", credentials));
             namespaces.add(
                     build.name(), afterFirstRun(build, "namespace", "list", "--admin=" + installation.adminFile()));
         }
-        nodes.run().print("rollcall nodes");
+        nodes.run().print("rollcall node list");
         namespaces.run().print("rollcall namespace list");
     }
 

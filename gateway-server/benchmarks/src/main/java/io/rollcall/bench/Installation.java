@@ -93,9 +93,9 @@ final class Installation {
     /** Changes the API token regularly, because a gateway limits the actions of each. */
     private JsonNode administer(String path, Map<String, ?> body) throws IOException {
         if (++changes % 100 == 0) {
-            Map<String, ?> next =
-                    Map.of("name", "bench-" + changes, "role", "administrator", "all_namespaces", true, "days", 1);
-            apiToken = administer("/tokens", next).path("secret").asText();
+            Map<String, ?> next = Map.of(
+                    "name", "bench-" + changes, "role", "administrator", "all_namespaces", true, "lifetime", 86400);
+            apiToken = administer("/api-tokens", next).path("secret").asText();
         }
         return post(
                 consolePort,

@@ -59,7 +59,7 @@ public record JoinToken(List<HostPort> addresses, String namespace, String pin, 
     public static JoinToken parse(String text) {
         String token = text.strip();
         if (!token.startsWith(PREFIX)) {
-            throw new IllegalArgumentException("this is not a join token (expected: the output of 'rollcall token"
+            throw new IllegalArgumentException("this is not a join token (expected: the output of 'rollcall join-token"
                     + " create', which starts with '" + PREFIX + "')");
         }
         Matcher parts = FORMAT.matcher(token);

@@ -59,7 +59,7 @@ public record IssuedCredential(String name, String access, String revokePath) {
     }
 
     private static IssuedCredential of(ApiToken token) {
-        return new IssuedCredential("API token " + token.name(), token.access().describe(), "/tokens");
+        return new IssuedCredential("API token " + token.name(), token.access().describe(), "/api-tokens");
     }
 
     private static IssuedCredential of(JoinTokenRecord token) {

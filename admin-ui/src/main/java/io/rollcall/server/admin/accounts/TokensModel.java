@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param csrf the session's CSRF token
  * @param issued the token that this request created, or null if there is none
  * @param name the name entered in the form for a new token
- * @param days the lifetime entered in the form for a new token
+ * @param lifetime the lifetime entered in the form for a new token
  * @param access the role and namespaces entered in the form for a new token
  * @param refusal the reason why the token was not created, or empty if there is no error
  */
@@ -20,6 +20,6 @@ public record TokensModel(
         Instant now,
         @Nullable IssuedSecret issued,
         String name,
-        String days,
+        String lifetime,
         AccessFields access,
         String refusal) {}

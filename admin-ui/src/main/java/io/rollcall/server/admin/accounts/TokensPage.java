@@ -9,17 +9,16 @@ import io.rollcall.server.admin.page.FormVersion;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.text.Durations;
 import java.time.Clock;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code /tokens}, the page for managing API tokens. It requires the administrator role in all namespaces. */
+/** Serves {@code /api-tokens}, the page for managing API tokens. It requires the administrator role in all namespaces. */
 public final class TokensPage {
 
-    private static final String PATH = "/tokens";
-    private static final Pattern DAYS = Pattern.compile("[0-9]{1,3}");
-    private static final String DEFAULT_DAYS = Integer.toString(TokenOperations.DEFAULT_DAYS);
+    private static final String PATH = "/api-tokens";
+    private static final String DEFAULT_LIFETIME = Durations.format(TokenOperations.DEFAULT_LIFETIME);
 
     private final ApiTokens tokens;
     private final Pages pages;
@@ -38,43 +37,47 @@ public final class TokensPage {
     public void register(RoutesConfig routes) {
         routes.before(PATH, actions::requireAccountManager);
         routes.before(PATH + "/*", actions::requireAccountManager);
-        routes.get(PATH, ctx -> show(ctx, null, "", DEFAULT_DAYS, AccessFields.DEFAULTS, ""));
+        routes.get(PATH, ctx -> show(ctx, null, "", DEFAULT_LIFETIME, AccessFields.DEFAULTS, ""));
         routes.post(PATH, this::create);
-        routes.post(PATH + "/{token}/remove", this::remove);
+        routes.post(PATH + "/{token}/revoke", this::revoke);
     }
 
     private void create(Context ctx) {
         String name = Parameters.formValue(ctx, "token").toLowerCase(Locale.ROOT);
-        String days = Parameters.formValue(ctx, "days");
+        String lifetime = Parameters.formValue(ctx, "lifetime");
         AccessFields fields = AccessFields.from(ctx);
         try {
-            int count = DAYS.matcher(days).matches() ? Integer.parseInt(days) : 0;
             show(
                     ctx,
-                    operations.create(ctx, name, fields.toAccess(), count),
+                    operations.create(ctx, name, fields.toAccess(), Durations.parse(lifetime)),
                     "",
-                    DEFAULT_DAYS,
+                    DEFAULT_LIFETIME,
                     AccessFields.DEFAULTS,
                     "");
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            show(ctx, null, name, days, fields, String.valueOf(e.getMessage()));
+            show(ctx, null, name, lifetime, fields, String.valueOf(e.getMessage()));
         }
     }
 
-    private void remove(Context ctx) {
-        operations.remove(ctx, ctx.pathParam("token"), token -> !FormVersion.isStale(ctx, token.version()));
+    private void revoke(Context ctx) {
+        operations.revoke(ctx, ctx.pathParam("token"), token -> !FormVersion.isStale(ctx, token.version()));
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
     }
 
     private void show(
-            Context ctx, @Nullable IssuedSecret issued, String name, String days, AccessFields access, String refusal) {
+            Context ctx,
+            @Nullable IssuedSecret issued,
+            String name,
+            String lifetime,
+            AccessFields access,
+            String refusal) {
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
         pages.renderStatic(
                 ctx,
                 "API tokens",
-                new ApiEquivalent("/api/v1/tokens"),
+                new ApiEquivalent("/api/v1/api-tokens"),
                 "tokens.jte",
-                new TokensModel(csrf, tokens.all(), clock.instant(), issued, name, days, access, refusal));
+                new TokensModel(csrf, tokens.all(), clock.instant(), issued, name, lifetime, access, refusal));
     }
 }

@@ -5,10 +5,9 @@ import io.javalin.http.Context;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.Viewer;
-import java.util.ArrayList;
-import java.util.List;
+import io.rollcall.text.Consequences;
 
-/** Serves the pages that clear a namespace's leader and reset its bootstrap state. */
+/** Serves the pages that clear a namespace's leader and reset its cluster. */
 public record ActionPages(ActionPage page) {
 
     public void register(RoutesConfig routes) {
@@ -29,30 +28,21 @@ public record ActionPages(ActionPage page) {
     }
 
     private static ActionForm clearLeaderForm(NamespaceSummary namespace) {
-        List<String> consequences = List.of(
-                "The next leader report is accepted with any term or without one, even if it is outdated.",
-                "The cluster keeps running in its epoch, but has no listed leader until a node reports one.",
-                "First stop or revoke the node that reported the wrong term, or it may report that term again.");
         String question = "Clear the leader and term of " + namespace.name() + "?";
-        return new ActionForm(question, consequences, "Clear leader", "/namespaces/" + namespace.name())
+        return new ActionForm(
+                        question,
+                        Consequences.OF_CLEARING_THE_LEADER,
+                        "Clear leader",
+                        "/namespaces/" + namespace.name())
                 .withVersion(namespace.epoch() + "-" + namespace.term());
     }
 
     private static ActionForm resetForm(NamespaceSummary namespace) {
         int live = namespace.active() + namespace.suspected();
-        List<String> consequences = new ArrayList<>(List.of(
-                "The next node that registers bootstraps a new cluster in epoch " + (namespace.epoch() + 1) + ".",
-                "The leader and term are cleared. This cannot be undone."));
-        if (live > 0) {
-            consequences.add(
-                    "Running nodes will be notified and will register again in the new cluster, but members of the old"
-                            + " cluster are refused until they leave it. Data that the old cluster committed may be lost.");
-            consequences.add("Each member that runs under 'rollcall run' stops its server, and keeps its data.");
-        }
         return new ActionForm(
-                        "Reset the bootstrap state of " + namespace.name() + "?",
-                        consequences,
-                        "Reset bootstrap",
+                        "Reset the cluster of " + namespace.name() + "?",
+                        Consequences.ofReset(namespace.epoch(), live),
+                        "Reset cluster",
                         "/namespaces/" + namespace.name())
                 .withVersion(Long.toString(namespace.epoch()))
                 .withConfirmation(

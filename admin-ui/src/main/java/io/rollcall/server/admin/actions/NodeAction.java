@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.actions;
 
+import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Effect;
@@ -10,6 +11,8 @@ import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.registry.RemoveStoppedNode;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.io.IOException;
 import java.util.HashSet;
@@ -20,33 +23,62 @@ import java.util.stream.Collectors;
 
 /** What a user can do to the entries of a node list. The pages and the API perform it with {@link NodeActions}. */
 public enum NodeAction {
-    /** Deletes the registration and the enrolled key, which frees the id. */
-    REMOVE,
+    /** Ends the session, so that a member leaves its cluster. The node keeps its credentials. */
+    EVICT,
     /** Locks out the holder of the credentials. */
-    REVOKE;
+    REVOKE,
+    /** Deletes the entry and the enrolled key of a node that holds no lease, which frees the id. */
+    REMOVE;
 
     /** Returns the route of the confirmation page, which is also the route below {@code /api/v1}. */
     public String route() {
         return "/namespaces/{name}/" + Parameters.enumValue(this) + "-nodes";
     }
 
+    /** Refuses a node whose state does not allow the action. The registry checks that again when it is performed. */
+    void requireApplicable(String namespace, NodeRow row) throws ActionRefusedException {
+        if (this == EVICT && row.registration().isEmpty()) {
+            throw new NotFoundResponse(row.identity() + " is not registered in " + namespace + ".");
+        }
+        if (this == REMOVE && row.holdsLease()) {
+            throw ActionRefusedException.unchanged(
+                    Refusal.NODES_RUNNING.name(), RemoveStoppedNode.stillRunning(row.label()));
+        }
+    }
+
     /** The operation returns the id of the join token that it has revoked along with the node, if any. */
     Operation<Optional<String>> on(String namespace, NodeRow row) {
         String node = EnrollmentOperations.node(row.identity());
+        boolean changesCredentials =
+                this == REVOKE || (this == REMOVE && row.enrollment().isPresent());
         return new Operation<>(
                 new UserAction(Parameters.enumValue(this) + "-node", namespace, node, row.label() + " of " + namespace),
-                this == REMOVE && row.enrollment().isEmpty() ? Role.OPERATOR : Role.ADMINISTRATOR,
+                changesCredentials ? Role.ADMINISTRATOR : Role.OPERATOR,
                 namespace,
-                this == REMOVE ? removal(namespace, row) : revocation(namespace, row));
+                switch (this) {
+                    case EVICT -> eviction(namespace, row);
+                    case REVOKE -> revocation(namespace, row);
+                    case REMOVE -> removal(namespace, row);
+                });
     }
 
+    private static Effect<Optional<String>> eviction(String namespace, NodeRow row) {
+        return (gateway, actor, reason) -> {
+            gateway.actions()
+                    .evictNode(actor, namespace, row.identity().nodeId().orElseThrow());
+            return Optional.empty();
+        };
+    }
+
+    /** A node that registers between the two steps is disconnected, like one that returns after its removal. */
     private static Effect<Optional<String>> removal(String namespace, NodeRow row) {
         return (gateway, actor, reason) -> {
+            OptionalInt node = row.identity().nodeId();
+            if (node.isPresent()) {
+                gateway.actions().removeStoppedNode(actor, namespace, node.getAsInt());
+            }
             if (row.enrollment().isPresent()) {
                 gateway.enrollment().forget(actor, row.enrollment().get().identity());
-            } else {
-                gateway.actions()
-                        .removeNode(actor, namespace, row.identity().nodeId().orElseThrow());
             }
             return Optional.empty();
         };

@@ -12,6 +12,7 @@ import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.IdentityName;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Performs a {@link NodeAction} on a selection. Each node has its own audit record, and counts as one action. */
-public record NodeActions(AuditedActions actions, Ticker ticker) {
+public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
 
     /** One page of the node list. */
     private static final int MAX_NODES = 100;
@@ -59,14 +60,22 @@ public record NodeActions(AuditedActions actions, Ticker ticker) {
         }
     }
 
-    void requireRole(Context ctx, NodeAction action, List<NodeRow> rows) {
+    /** Describes what the action would do. Refuses the whole selection if the state of any node does not allow it. */
+    public ActionForm preview(Context ctx, NodeAction action, List<NodeRow> rows) throws ActionRefusedException {
+        String namespace = ctx.pathParam("name");
+        for (NodeRow row : rows) {
+            action.requireApplicable(namespace, row);
+        }
+        return NodeActionPreview.of(Viewer.of(ctx), namespace, action, rows, clock.instant());
+    }
+
+    public void requireRole(Context ctx, NodeAction action, List<NodeRow> rows) {
         rows.forEach(row -> actions.requireRole(ctx, action.on(ctx.pathParam("name"), row)));
     }
 
     /** Changes the nodes in order. Stops at the first failure, whose message then names the changed nodes. */
     public List<Changed> perform(Context ctx, NodeAction action, List<NodeRow> rows, String reason)
             throws ActionRefusedException {
-        requireRole(ctx, action, rows);
         long start = ticker.read();
         List<Changed> done = new ArrayList<>();
         for (NodeRow row : rows) {

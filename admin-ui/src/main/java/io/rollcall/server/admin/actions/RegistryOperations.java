@@ -22,7 +22,7 @@ public final class RegistryOperations {
     /** See {@link RegistryFacade#resetBootstrap}. */
     public static Operation<Done> resetBootstrap(String namespace, long epoch, boolean force) {
         return Operation.withoutResult(
-                new UserAction("reset-bootstrap", namespace, namespace + ", epoch " + epoch),
+                new UserAction("reset-cluster", namespace, namespace + ", epoch " + epoch),
                 Role.OPERATOR,
                 namespace,
                 (gateway, actor, reason) -> gateway.actions().resetBootstrap(actor, namespace, epoch, force, reason));

@@ -15,6 +15,7 @@ import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -24,14 +25,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /api/v1/accounts} and {@code /api/v1/tokens}, which manage accounts and API tokens. A secret appears
+ * Serves {@code /api/v1/accounts} and {@code /api/v1/api-tokens}, which manage accounts and API tokens. A secret appears
  * only in the response that creates it. Like the corresponding pages, these endpoints require the administrator role in
  * all namespaces.
  */
 public final class AccountApi {
 
     private static final String ACCOUNTS = "/api/v1/accounts";
-    private static final String TOKENS = "/api/v1/tokens";
+    private static final String TOKENS = "/api/v1/api-tokens";
     private static final String ROLE = "role";
     private static final String NAMESPACES = "namespaces";
     private static final String ALL_NAMESPACES = "all_namespaces";
@@ -58,7 +59,7 @@ public final class AccountApi {
         routes.delete(ACCOUNTS + "/{user}", forManagers(this::removeAccount));
         routes.get(TOKENS, forManagers(this::listTokens));
         routes.post(TOKENS, forManagers(this::createToken));
-        routes.delete(TOKENS + "/{token}", forManagers(this::removeToken));
+        routes.post(TOKENS + "/{token}/revoke", forManagers(this::revokeToken));
     }
 
     private Handler forManagers(Handler handler) {
@@ -98,26 +99,27 @@ public final class AccountApi {
     }
 
     private void listTokens(Context ctx) {
-        ctx.json(Map.of("tokens", tokens.all().stream().map(Token::of).toList()));
+        ctx.json(Map.of("api_tokens", tokens.all().stream().map(Token::of).toList()));
     }
 
     private void createToken(Context ctx) throws ActionRefusedException {
-        JsonBody body = JsonBody.of(ctx, "name", ROLE, NAMESPACES, ALL_NAMESPACES, "days");
+        JsonBody body = JsonBody.of(ctx, "name", ROLE, NAMESPACES, ALL_NAMESPACES, "lifetime");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
         RoleBindings access = access(body);
-        int days = body.number("days", 1, TokenOperations.MAX_DAYS)
-                .map(Long::intValue)
-                .orElse(TokenOperations.DEFAULT_DAYS);
+        Duration lifetime = body.number(
+                        "lifetime", TokenOperations.MIN_LIFETIME.toSeconds(), TokenOperations.MAX_LIFETIME.toSeconds())
+                .map(Duration::ofSeconds)
+                .orElse(TokenOperations.DEFAULT_LIFETIME);
         if (tokens.isTaken(name)) {
             throw ActionRefusedException.unchanged("already_exists", "a token named " + name + " already exists");
         }
-        IssuedSecret issued = body.validated("name", () -> tokenOperations.create(ctx, name, access, days));
+        IssuedSecret issued = body.validated("name", () -> tokenOperations.create(ctx, name, access, lifetime));
         ctx.status(HttpStatus.CREATED).json(issued);
     }
 
-    private void removeToken(Context ctx) {
+    private void revokeToken(Context ctx) {
         JsonBody.requireEmpty(ctx);
-        tokenOperations.remove(ctx, ctx.pathParam("token"), token -> true);
+        tokenOperations.revoke(ctx, ctx.pathParam("token"), token -> true);
         ctx.status(HttpStatus.NO_CONTENT);
     }
 

@@ -41,6 +41,10 @@ public record NamespaceApi(Clock clock) {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/namespaces", NamespaceApi::list);
         routes.get("/api/v1/namespaces/{name}", this::show);
+        routes.get("/api/v1/namespaces/{name}/status", ctx -> {
+            Viewer viewer = Viewer.of(ctx);
+            ctx.json(NamespaceJson.status(viewer.summary(ctx.pathParam("name")), viewer.facade()));
+        });
         routes.get("/api/v1/namespaces/{name}/quotas", NamespaceApi::quotas);
         routes.get("/api/v1/namespaces/{name}/history", ctx -> {
             OverviewFacade overview = Viewer.of(ctx).facade().overview();

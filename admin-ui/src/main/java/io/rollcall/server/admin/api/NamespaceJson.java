@@ -3,10 +3,12 @@ package io.rollcall.server.admin.api;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.admin.actions.KubernetesRuleFields;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.LeaderView;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.Samples;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.Setting;
@@ -37,17 +39,30 @@ final class NamespaceJson {
                 .record(namespace.name())
                 .filter(record -> record.source() == NamespaceRecord.Source.FILE)
                 .isPresent();
-        Counts nodes = new Counts(namespace.nodes(), namespace.active(), namespace.suspected(), namespace.failed());
-        return new JsonObject()
+        JsonObject json = new JsonObject()
                 .put("name", namespace.name())
                 .put("managed", enrollment.namespace(namespace.name()).isPresent())
-                .put("imported", isImported)
-                .put("revision", namespace.revision())
+                .put("imported", isImported);
+        return withCluster(json, namespace)
+                .put("leader_since", namespace.leader().map(LeaderView::since));
+    }
+
+    /** The command line builds the same object from the node port, so the two must change together. */
+    static JsonObject status(NamespaceSummary namespace, AdminFacade facade) {
+        return withCluster(new JsonObject().put("namespace", namespace.name()), namespace)
+                .put("registry_id", facade.registryId())
+                .put("gateway_uptime", facade.gateway().uptime().toSeconds());
+    }
+
+    private static JsonObject withCluster(JsonObject json, NamespaceSummary namespace) {
+        Counts nodes = new Counts(namespace.nodes(), namespace.active(), namespace.suspected(), namespace.failed());
+        return json.put("revision", namespace.revision())
                 .put("epoch", namespace.epoch())
                 .put("bootstrap", Parameters.enumValue(namespace.bootstrap()))
                 .put("bootstrap_policy", namespace.bootstrapPolicy())
                 .put("term", namespace.term())
-                .put("leader", namespace.leader())
+                .put("leader", namespace.leader().map(node -> new Leader(node.nodeId(), node.host(), node.port())))
+                .put("conflict", namespace.conflict())
                 .put("nodes", nodes)
                 .put("issues", namespace.issues());
     }
@@ -134,6 +149,8 @@ final class NamespaceJson {
                 .put("node_id", span.node().isPresent() ? span.node().getAsInt() : null)
                 .put("term", span.term());
     }
+
+    record Leader(int nodeId, String host, int port) {}
 
     record Counts(int total, int active, int suspected, int failed) {}
 }

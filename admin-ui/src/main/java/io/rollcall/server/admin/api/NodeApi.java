@@ -5,11 +5,13 @@ import io.javalin.http.Context;
 import io.rollcall.server.access.auth.ConnectionInfo;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.expiry.LikelyCause;
+import io.rollcall.server.admin.actions.ActionForm;
 import io.rollcall.server.admin.actions.NodeAction;
 import io.rollcall.server.admin.actions.NodeActions;
 import io.rollcall.server.admin.connect.JoinStep;
 import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.IdentityRow;
@@ -23,10 +25,9 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
-/** Serves the JSON equivalent of a node's page, and the routes that remove and revoke nodes. */
+/** Serves the JSON equivalent of a node's page, and the routes that evict, revoke and remove nodes. */
 public record NodeApi(NodeActions actions) {
 
     public void register(RoutesConfig routes) {
@@ -41,13 +42,25 @@ public record NodeApi(NodeActions actions) {
         });
         routes.get("/api/v1/namespaces/{name}/nodes/{id}/joining", NodeApi::joining);
         for (NodeAction action : NodeAction.values()) {
-            routes.post("/api/v1" + action.route(), ctx -> {
-                JsonBody body = JsonBody.of(ctx, "nodes", JsonBody.REASON);
-                String reason = body.reason();
-                List<NodeRow> rows = NodeActions.find(ctx, body.texts("nodes"));
-                ctx.json(Map.of("nodes", actions.perform(ctx, action, rows, reason)));
-            });
+            routes.post("/api/v1" + action.route(), ctx -> change(ctx, action));
         }
+    }
+
+    private void change(Context ctx, NodeAction action) throws ActionRefusedException {
+        JsonBody body = JsonBody.of(ctx, "nodes", JsonBody.REASON, "dry_run", "version");
+        String reason = body.reason();
+        List<NodeRow> rows = NodeActions.find(ctx, body.texts("nodes"));
+        actions.requireRole(ctx, action, rows);
+        ActionForm preview = actions.preview(ctx, action, rows);
+        if (!body.text("version").orElse(preview.version()).equals(preview.version())) {
+            throw ActionRefusedException.unchanged(
+                    "conflict", "a node has changed in the meantime; check it, and try again");
+        }
+        ctx.json(new JsonObject()
+                .put("nodes", body.flag("dry_run") ? List.of() : actions.perform(ctx, action, rows, reason))
+                .put("question", preview.question())
+                .put("consequences", preview.consequences())
+                .put("version", preview.version()));
     }
 
     static JsonObject json(NodeRow row) {
@@ -62,31 +75,31 @@ public record NodeApi(NodeActions actions) {
         return json;
     }
 
-    /** Adds the fields of a node, with the names of the proto message {@code NodeInfo}. */
+    /** The command line builds the same fields from the node port, so the two must change together. */
     private static void addRegistration(JsonObject json, NodeView node) {
-        json.put("ip_address", node.details().host());
+        json.put("host", node.details().host());
         json.put("port", node.details().port());
         json.put("capabilities", node.details().capabilities());
         json.put("status", node.state().wireName());
         json.put("last_seen", node.lastSeen());
-        json.put("join_timestamp", node.entry().joinedAt());
+        json.put("joined_at", node.entry().joinedAt());
+        json.put("epoch", node.entry().epoch());
         json.put("metadata", new TreeMap<>(node.details().metadata()));
         json.put("leader", node.leader());
         json.put("bootstrap_node", node.bootstrapNode());
-        json.put("heartbeat_age", node.heartbeatAge().toMillis() / 1_000.0);
-        json.put("revision", node.entry().revision());
         json.put("leader_claim", node.claim());
         json.put("likely_cause", node.likelyCause().map(LikelyCause::code));
         json.put("ready", node.readiness().ready());
         json.put("joining", node.readiness().joining());
-        json.put("leader_ineligible", !node.readiness().leaderEligible());
+        json.put("leader_eligible", node.readiness().leaderEligible());
         json.put("waiting", node.readiness().waiting().map(NodeApi::waiting));
     }
 
     private static void addDetails(JsonObject json, NodeReport report) {
         addRegistration(json, report.node());
         json.put("status_since", report.node().entry().statusSince());
-        json.put("epoch", report.node().entry().epoch());
+        json.put("heartbeat_age", report.node().heartbeatAge().toMillis() / 1_000.0);
+        json.put("revision", report.node().entry().revision());
         json.put("incarnation", report.incarnationText()); // JavaScript numbers cannot hold 64-bit integers.
         json.put(
                 "connections",

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 public final class AttentionRules {
     /** Restarting members that have only lost the gateway would destroy the data of an in-memory cluster. */
     private static final String IF_STOPPED =
-            " only if they have stopped, because running nodes reconnect; remove those that are permanently gone";
+            " only if they have stopped, because running nodes reconnect; revoke or remove those that are permanently gone";
 
     private AttentionRules() {}
 

@@ -163,7 +163,7 @@ public record Diagnoses(
         List<SessionEnd> ended = state.endedSessions().of(caller.node());
         return !ended.isEmpty() && ended.get(0).reason() == SessionEnd.Reason.REMOVED
                 ? Diagnosis.failed(
-                        Stage.REGISTRATION, "the node has left or was removed", "to rejoin, restart the node")
+                        Stage.REGISTRATION, "the node has left or was evicted", "to rejoin, restart the node")
                 : new Diagnosis(Stage.REGISTRATION, Optional.empty());
     }
 

@@ -12,6 +12,7 @@ import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaderClaims;
@@ -54,10 +55,11 @@ public record NodeViews(
     private NodeView of(NamespaceName namespace, NamespaceState state, Node node, NodeReadiness readiness) {
         Instant now = clock.instant();
         Instant lastSeen = leases.lastSeen(namespace, node, now);
+        Session bootstrapNode = state.bootstrap().bootstrapNode();
         return new NodeView(
                 node,
                 node.session().equals(state.leader().leader()),
-                node.session().equals(state.bootstrap().bootstrapNode()),
+                bootstrapNode != null && bootstrapNode.node().equals(node.id()),
                 lastSeen,
                 Duration.between(lastSeen, now),
                 claims.of(namespace, node.session()).map(claim -> view(claim, state)),

@@ -15,6 +15,7 @@ import io.rollcall.server.registry.ClearLeader;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.server.registry.RemoveStoppedNode;
 import io.rollcall.server.registry.ResetBootstrap;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
@@ -100,11 +101,15 @@ public record RegistryActions(
     private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {
         CallIdentity identity = new CallIdentity(null, "console/" + action.getUser(), action.getAddress(), "", "");
         return switch (action.getActionCase()) {
-            case REMOVE_NODE -> {
-                int node = action.getRemoveNode().getNodeId();
+            case EVICT_NODE -> {
+                int node = action.getEvictNode().getNodeId();
                 yield namespace
                         .submit(identity, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
                         .thenApply(removal -> outcome(removal.found() ? "" : "Node " + node + " no longer exists."));
+            }
+            case REMOVE_STOPPED_NODE -> {
+                NodeId node = NodeId.of(action.getRemoveStoppedNode().getNodeId());
+                yield namespace.submit(identity, new RemoveStoppedNode(node)).thenApply(done -> outcome(""));
             }
             case REMOVE_REVOKED_NODE -> {
                 NodeId node = NodeId.of(action.getRemoveRevokedNode().getNodeId());

@@ -138,7 +138,7 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
 
     private static ApiEquivalent tokenApi(String namespace) {
         return new ApiEquivalent(
-                "/api/v1/namespaces/" + namespace + "/join-tokens", "rollcall token create " + namespace);
+                "/api/v1/namespaces/" + namespace + "/join-tokens", "rollcall join-token create " + namespace);
     }
 
     private static List<String> names(Viewer viewer) {

@@ -64,7 +64,8 @@ public record JoinTokensPage(Pages pages, Clock clock) {
                 enrollment.kubernetesJoinToken(name),
                 viewer.access().allows(Role.ADMINISTRATOR, name),
                 now);
-        ApiEquivalent api = new ApiEquivalent("/api/v1" + EnrollmentLinks.tokens(name), "rollcall token list " + name);
+        ApiEquivalent api =
+                new ApiEquivalent("/api/v1" + EnrollmentLinks.tokens(name), "rollcall join-token list " + name);
         return NamespaceTabs.view(
                 viewer, summary, "Join tokens", api, new Part("page", "enrollment/tokens.jte", model));
     }

@@ -48,6 +48,10 @@ public record NamespaceModel(
         return access.allows(Role.ADMINISTRATOR, summary().name());
     }
 
+    public boolean mayEvict() {
+        return access.allows(Role.OPERATOR, summary().name());
+    }
+
     public boolean mayRemove() {
         return access.allows(
                 isManaged ? Role.ADMINISTRATOR : Role.OPERATOR, summary().name());

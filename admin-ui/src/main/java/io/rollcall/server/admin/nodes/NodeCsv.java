@@ -30,8 +30,8 @@ public final class NodeCsv {
     private static final Pattern EMBEDDED_FORMULA =
             Pattern.compile("([,;\\t\\v][\\p{Zs}\"]*+)([-=+@\\uFF0D\\uFF1D\\uFF0B\\uFF20])");
 
-    private static final String HEADER = "node_id,status,leader,bootstrap_node,ip_address,port,capabilities,metadata,"
-            + "last_seen,join_timestamp,revision,ready,leader_ineligible,waiting,identity,name,credentials\r\n";
+    private static final String HEADER = "node_id,status,leader,bootstrap_node,host,port,capabilities,metadata,"
+            + "last_seen,joined_at,revision,ready,leader_eligible,waiting,identity,name,credentials\r\n";
     private static final List<String> NO_REGISTRATION = Collections.nCopies(12, "");
 
     private NodeCsv() {}
@@ -64,7 +64,7 @@ public final class NodeCsv {
                 node.entry().joinedAt().toString(),
                 Long.toString(node.entry().revision()),
                 Boolean.toString(node.readiness().ready()),
-                Boolean.toString(!node.readiness().leaderEligible()),
+                Boolean.toString(node.readiness().leaderEligible()),
                 node.readiness()
                         .waiting()
                         .map(wait -> Parameters.enumValue(wait.reason()))

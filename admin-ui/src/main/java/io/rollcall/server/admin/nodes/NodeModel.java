@@ -53,6 +53,10 @@ public record NodeModel(
         return row.flatMap(NodeRow::enrollment);
     }
 
+    public boolean mayEvict() {
+        return access.allows(Role.OPERATOR, namespace);
+    }
+
     public boolean mayRemove() {
         return access.allows(enrollment().isPresent() ? Role.ADMINISTRATOR : Role.OPERATOR, namespace);
     }
@@ -69,7 +73,7 @@ public record NodeModel(
     /** Returns a short explanation of the node's state and of what happens next. */
     public String stateExplanation() {
         if (report.isEmpty()) {
-            return "This node is not registered. It has not started yet, has stopped, or was removed.";
+            return "This node is not registered. It has not started yet, has stopped, or was evicted.";
         }
         NodeReport details = report.get();
         NodeView node = details.node();

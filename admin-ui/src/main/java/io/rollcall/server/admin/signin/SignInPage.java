@@ -28,7 +28,7 @@ public final class SignInPage {
     private static final int MAX_NAME_LENGTH = 64;
     private static final String PASSWORD_EXPIRED =
             "This one-time password has expired. Ask an administrator to reset it."
-                    + " For the user admin, run rollcall-gateway reset-admin-password on the gateway's machine.";
+                    + " For the user admin, run 'rollcall-gateway reset-admin-password' on the gateway's machine.";
 
     private final Accounts accounts;
     private final Sessions sessions;

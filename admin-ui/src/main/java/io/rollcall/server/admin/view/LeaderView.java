@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.net.HostPort;
 import java.time.Instant;
 
 /**
@@ -7,4 +8,9 @@ import java.time.Instant;
  *
  * @param since the time at which this leader was first reported
  */
-public record LeaderView(int nodeId, String address, Instant since) {}
+public record LeaderView(int nodeId, String host, int port, Instant since) {
+
+    public String address() {
+        return HostPort.text(host, port);
+    }
+}

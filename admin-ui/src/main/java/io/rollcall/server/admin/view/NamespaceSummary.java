@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param revision the namespace's revision, which counts its changes
  * @param epoch the current epoch, which increases each time the bootstrap starts over
  * @param bootstrapPolicy {@code once} or {@code when-empty}
+ * @param hasDisks whether a member of the current epoch has kept the cluster's state on disk
  * @param term the recorded Raft term, or 0 if there is none
  * @param active the number of nodes with a recent heartbeat
  * @param suspected the number of nodes that have missed heartbeats but still hold a lease
@@ -22,12 +23,17 @@ public record NamespaceSummary(
         long epoch,
         BootstrapPhase bootstrap,
         String bootstrapPolicy,
+        boolean hasDisks,
         Optional<LeaderView> leader,
         long term,
+        Optional<Conflict> conflict,
         int active,
         int suspected,
         int failed,
         List<Issue> issues) {
+    /** Two nodes were reported as the leader. The fields are those of the proto message {@code LeaderConflict}. */
+    public record Conflict(long term, int leaderId, int claimantId, int reportedBy) {}
+
     public NamespaceSummary {
         issues = List.copyOf(issues);
     }

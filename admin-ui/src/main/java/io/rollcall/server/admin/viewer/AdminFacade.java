@@ -19,6 +19,7 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.io.IOException;
@@ -107,6 +108,11 @@ public final class AdminFacade {
                         alarm,
                         alarm.subject().namespace().map(name -> name + ": ").orElse("gateway: ")))
                 .toList();
+    }
+
+    /** Returns the id that was generated when the store was created. Revisions are comparable only within one id. */
+    public String registryId() {
+        return backend.registry().id();
     }
 
     /** Returns the expiry time of the certificate that the gateway presents to nodes and browsers. */
@@ -225,8 +231,10 @@ public final class AdminFacade {
                 state.bootstrap().epoch(),
                 phase(state.bootstrap()),
                 backend.views().policies().apply(name).wireName(),
+                state.bootstrap().hasDisks(),
                 state.leaderNode().map(node -> leader(state, node)),
                 state.leader().term(),
+                conflict(state.leader()),
                 state.liveCount() - state.suspected(),
                 state.suspected(),
                 state.failed(),
@@ -235,7 +243,20 @@ public final class AdminFacade {
 
     private static LeaderView leader(NamespaceState state, Node node) {
         return new LeaderView(
-                node.id().value(), node.details().address(), state.leader().since());
+                node.id().value(),
+                node.details().host(),
+                node.details().port(),
+                state.leader().since());
+    }
+
+    private static Optional<NamespaceSummary.Conflict> conflict(LeaderRegister leader) {
+        NodeId incumbent = leader.incumbent();
+        return Optional.ofNullable(leader.conflict())
+                .map(conflict -> new NamespaceSummary.Conflict(
+                        conflict.term(),
+                        incumbent == null ? 0 : incumbent.value(),
+                        conflict.claimant().value(),
+                        conflict.reporter().value()));
     }
 
     private static BootstrapPhase phase(Bootstrap bootstrap) {

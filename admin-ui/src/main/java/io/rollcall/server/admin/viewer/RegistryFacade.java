@@ -21,13 +21,23 @@ public final class RegistryFacade {
     }
 
     /**
-     * Removes a node, whatever its state.
+     * Ends a node's session, or drops the entry of a failed node.
      *
      * @throws ActionRefusedException if the node does not exist or the change cannot be made
      */
-    public void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+    public void evictNode(Actor actor, String namespace, int node) throws ActionRefusedException {
         actions.submit(permittedAction(actor, namespace)
-                .setRemoveNode(NodeRemoval.newBuilder().setNodeId(node)));
+                .setEvictNode(NodeRemoval.newBuilder().setNodeId(node)));
+    }
+
+    /**
+     * Drops the entry of a failed node. Also succeeds if the node is not listed.
+     *
+     * @throws ActionRefusedException if the node holds a lease or the change cannot be made
+     */
+    public void removeStoppedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+        actions.submit(permittedAction(actor, namespace)
+                .setRemoveStoppedNode(NodeRemoval.newBuilder().setNodeId(node)));
     }
 
     /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */

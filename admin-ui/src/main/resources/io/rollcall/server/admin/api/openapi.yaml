@@ -184,6 +184,19 @@ paths:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
 
+  /namespaces/{name}/status:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: getStatus
+      tags: [namespaces]
+      summary: Get the state of a namespace's cluster
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        default: {$ref: "#/components/responses/Error"}
+
   /namespaces/{name}/history:
     parameters:
       - $ref: "#/components/parameters/namespace"
@@ -201,15 +214,15 @@ paths:
     parameters:
       - $ref: "#/components/parameters/namespace"
     post:
-      operationId: resetBootstrap
+      operationId: resetCluster
       tags: [namespaces]
-      summary: Reset the bootstrap state
+      summary: Reset the cluster
       description: >-
         Starts a new epoch, in which the next node that registers bootstraps a new cluster. Requires an operator of
         the namespace.
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/BootstrapReset"}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/ClusterReset"}}}
       responses:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
@@ -350,17 +363,36 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/JoinProgress"}}}
         default: {$ref: "#/components/responses/Error"}
 
+  /namespaces/{name}/evict-nodes:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: evictNodes
+      tags: [nodes]
+      summary: End the sessions of nodes
+      description: >-
+        A running member leaves its cluster. It keeps its credentials, and can register again if it is restarted. A node
+        that is not registered gets status 404. Requires an operator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NodeSelection"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChangedNodes"}}}
+        default: {$ref: "#/components/responses/Error"}
+
   /namespaces/{name}/remove-nodes:
     parameters:
       - $ref: "#/components/parameters/namespace"
     post:
       operationId: removeNodes
       tags: [nodes]
-      summary: Remove nodes and free their ids
+      summary: Remove stopped nodes and free their ids
       description: >-
-        An enrolled node loses its key, and its id can be enrolled again, even if it was revoked. If it is running, it
-        may stay in its cluster. This requires an administrator of the namespace. A node with an external CA leaves its
-        cluster, and can register again if it is restarted. This requires an operator.
+        A node that holds a lease gets status 409 with the reason NODES_RUNNING. An enrolled node loses its key, and its
+        id can be enrolled again, even if it was revoked. This requires an administrator of the namespace. A failed node
+        with an external CA is only dropped from the list, which requires an operator.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NodeSelection"}}}
@@ -534,7 +566,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}
         default: {$ref: "#/components/responses/Error"}
 
-  /tokens:
+  /api-tokens:
     get:
       operationId: listApiTokens
       tags: [accounts]
@@ -559,13 +591,13 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}
         default: {$ref: "#/components/responses/Error"}
 
-  /tokens/{token}:
+  /api-tokens/{token}/revoke:
     parameters:
       - $ref: "#/components/parameters/apiTokenName"
-    delete:
-      operationId: removeApiToken
+    post:
+      operationId: revokeApiToken
       tags: [accounts]
-      summary: Remove an API token
+      summary: Revoke an API token
       description: Requires an administrator of all namespaces.
       responses:
         "204": {$ref: "#/components/responses/Done"}
@@ -767,7 +799,7 @@ components:
             Whether each identity is forgotten once its node is gone and its last certificate has expired. Cannot be
             combined with identity.
         description: {type: string, maxLength: 200, default: ""}
-    BootstrapReset:
+    ClusterReset:
       type: object
       additionalProperties: false
       required: [epoch, reason]
@@ -857,7 +889,7 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
         all_namespaces: {type: boolean, default: false}
-        days: {type: integer, minimum: 1, maximum: 366, default: 90, description: The lifetime.}
+        lifetime: {type: integer, minimum: 86400, maximum: 31622400, default: 7776000}
     Role: {type: string, enum: [viewer, operator, administrator]}
 
     # Responses
@@ -878,18 +910,33 @@ components:
           description: The namespaces that have data but are not served. Empty without a role in all namespaces.
           items: {$ref: "#/components/schemas/UnservedNamespace"}
     NamespaceSummary:
+      allOf: [{$ref: "#/components/schemas/Cluster"}]
       type: object
-      required: [name, managed, imported, revision, epoch, bootstrap, bootstrap_policy, term, leader, nodes, issues]
+      required: [name, managed, imported, leader_since]
       properties:
         name: {type: string}
         managed: {type: boolean, description: False if the namespace has an external CA.}
         imported: {type: boolean, description: Whether the configuration file defines the namespace.}
+        leader_since: {type: [string, "null"], format: date-time}
+    Status:
+      allOf: [{$ref: "#/components/schemas/Cluster"}]
+      type: object
+      required: [namespace, registry_id, gateway_uptime]
+      properties:
+        namespace: {type: string}
+        registry_id: {type: string, description: Revisions are comparable only if they have the same registry id.}
+        gateway_uptime: {type: integer, format: int64}
+    Cluster:
+      type: object
+      required: [revision, epoch, bootstrap, bootstrap_policy, term, leader, conflict, nodes, issues]
+      properties:
         revision: {type: integer, format: int64}
         epoch: {type: integer, format: int64}
         bootstrap: {type: string, enum: [open, granted, confirmed]}
         bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         term: {type: integer, format: int64}
         leader: {oneOf: [{$ref: "#/components/schemas/Leader"}, {type: "null"}]}
+        conflict: {oneOf: [{$ref: "#/components/schemas/LeaderConflict"}, {type: "null"}]}
         nodes: {$ref: "#/components/schemas/NodeCounts"}
         issues: {type: array, items: {$ref: "#/components/schemas/Issue"}}
     Namespace:
@@ -926,11 +973,20 @@ components:
         nodes: {type: integer, description: "The number of stored nodes, or 0 if the data is damaged."}
     Leader:
       type: object
-      required: [node_id, address, since]
+      required: [node_id, host, port]
       properties:
         node_id: {type: integer}
-        address: {type: string}
-        since: {type: string, format: date-time}
+        host: {type: string}
+        port: {type: integer}
+    LeaderConflict:
+      description: Two nodes were reported as the leader of one term. In term 0, both keep reporting themselves.
+      type: object
+      required: [term, leader_id, claimant_id, reported_by]
+      properties:
+        term: {type: integer, format: int64}
+        leader_id: {type: integer, description: The node that remains the recorded leader.}
+        claimant_id: {type: integer}
+        reported_by: {type: integer}
     NodeCounts:
       type: object
       required: [total, active, suspected, failed]
@@ -1028,7 +1084,7 @@ components:
       type: object
       required: [token]
       properties:
-        token: {type: string, description: "The argument for rollcall enroll, which cannot be retrieved again."}
+        token: {type: string, description: "The argument for `rollcall enroll`, which cannot be retrieved again."}
     NodeEnrollment:
       type: object
       required: [state, ephemeral, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
@@ -1075,11 +1131,16 @@ components:
           maxItems: 100
           items: {type: string, description: "A node id, node/ID, operator/NAME or reader/NAME."}
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
+        dry_run: {type: boolean, default: false, description: Whether to only check and describe the change.}
+        version: {type: string, description: The version of a dry run. The request is refused if a node has changed since.}
     ChangedNodes:
       type: object
-      required: [nodes]
+      required: [nodes, question, consequences, version]
       properties:
-        nodes: {type: array, items: {$ref: "#/components/schemas/ChangedNode"}}
+        nodes: {type: array, items: {$ref: "#/components/schemas/ChangedNode"}, description: Empty after a dry run.}
+        question: {type: string, description: The question with which to ask a user for confirmation.}
+        consequences: {type: array, items: {type: string}, description: Sentences that describe the change to a user.}
+        version: {type: string, description: Identifies the state of the nodes before the change.}
     ChangedNode:
       type: object
       required: [identity, revoked_join_token_id]
@@ -1156,7 +1217,7 @@ components:
           format: date-time
           description: Null unless the node has an external CA and is connected to this gateway.
         node_id: {type: integer}
-        ip_address: {type: string}
+        host: {type: string}
         port: {type: integer}
         capabilities: {type: array, items: {type: string}}
         status:
@@ -1164,19 +1225,18 @@ components:
           enum: [active, suspected, failed, offline, operator, reader]
           description: An offline node is enrolled but not registered. Operators and readers never register.
         last_seen: {type: string, format: date-time}
-        join_timestamp: {type: string, format: date-time}
+        joined_at: {type: string, format: date-time}
+        epoch: {type: integer, format: int64, description: The epoch in which the node registered.}
         metadata: {type: object, additionalProperties: {type: string}}
         leader: {type: boolean}
         bootstrap_node: {type: boolean}
-        heartbeat_age: {type: number}
-        revision: {type: integer, format: int64}
         leader_claim: {oneOf: [{$ref: "#/components/schemas/ClaimView"}, {type: "null"}]}
         likely_cause:
           type: [string, "null"]
           description: An error reason such as TOKEN_EXPIRED, if it explains why the node is not active.
         ready: {type: boolean, description: Whether xDS and http_sd may offer the node.}
         joining: {type: boolean, description: Whether the node registered as joining and has not reported ready yet.}
-        leader_ineligible: {type: boolean}
+        leader_eligible: {type: boolean}
         waiting: {oneOf: [{$ref: "#/components/schemas/Waiting"}, {type: "null"}]}
     Waiting:
       description: The step that a node has to complete before it takes part in the current cluster.
@@ -1208,7 +1268,8 @@ components:
       properties:
         namespace: {type: string}
         status_since: {type: string, format: date-time}
-        epoch: {type: integer, format: int64}
+        heartbeat_age: {type: number}
+        revision: {type: integer, format: int64}
         incarnation: {type: string, description: An unsigned 64-bit number.}
         connections: {type: array, items: {$ref: "#/components/schemas/Connection"}}
         heartbeats: {$ref: "#/components/schemas/Heartbeats"}
@@ -1353,9 +1414,9 @@ components:
         namespaces: {type: object, additionalProperties: {$ref: "#/components/schemas/Role"}}
     ApiTokenList:
       type: object
-      required: [tokens]
+      required: [api_tokens]
       properties:
-        tokens: {type: array, items: {$ref: "#/components/schemas/ApiToken"}}
+        api_tokens: {type: array, items: {$ref: "#/components/schemas/ApiToken"}}
     ApiToken:
       type: object
       required: [name, access, created_by, created_at, expires_at]

@@ -139,7 +139,7 @@ class AttentionRulesTest {
 
         alpha.suspect(1);
 
-        assertWaitOfNodeTwo(alpha, 3, "node 1 to bootstrap", "expires in 3 s", "'rollcall node remove alpha 1'");
+        assertWaitOfNodeTwo(alpha, 3, "node 1 to bootstrap", "expires in 3 s", "'rollcall node evict alpha 1'");
     }
 
     @Test
@@ -150,10 +150,9 @@ class AttentionRulesTest {
         assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).isEmpty();
 
         alpha.suspect(1);
-        assertWaitOfNodeTwo(alpha, 3, "node 1", "expires in 3 s", "'rollcall node remove alpha 1'", "loses its key");
+        assertWaitOfNodeTwo(alpha, 3, "node 1", "expires in 3 s", "'rollcall node evict alpha 1'");
         alpha.expire(1);
-        assertWaitOfNodeTwo(
-                alpha, 2, "node 1 to reconnect", "starts in 2 s", "'rollcall reset-bootstrap alpha --force");
+        assertWaitOfNodeTwo(alpha, 2, "node 1 to reconnect", "starts in 2 s", "'rollcall cluster reset alpha --force");
         alpha.forget(1);
         assertWaitOfNodeTwo(alpha, -60, "node 1 to reconnect", "starts only if no expired member accepts");
     }

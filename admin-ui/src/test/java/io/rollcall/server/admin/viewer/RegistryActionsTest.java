@@ -90,13 +90,13 @@ class RegistryActionsTest {
 
     @Test
     void aRemovedNode_isGoneWhenTheCallReturns_andTheChangeNamesTheAdministrator() throws Exception {
-        facade.removeNode(ANA, "alpha", 1);
+        facade.evictNode(ANA, "alpha", 1);
         assertThat(state().node(NodeId.of(1))).isEmpty();
         assertThat(auditedIdentities).last().satisfies(identity -> {
             assertThat(identity.id()).isEqualTo("console/ana");
             assertThat(identity.address()).isEqualTo("10.4.7.2");
         });
-        assertThatThrownBy(() -> facade.removeNode(ANA, "alpha", 1))
+        assertThatThrownBy(() -> facade.evictNode(ANA, "alpha", 1))
                 .isInstanceOf(ActionRefusedException.class)
                 .hasMessage("Node 1 no longer exists.");
     }
@@ -115,7 +115,7 @@ class RegistryActionsTest {
 
     @Test
     void anUnknownNamespace_isRefusedWithoutAnInternalError() {
-        assertThatThrownBy(() -> facade.removeNode(ANA, "no such name", 1))
+        assertThatThrownBy(() -> facade.evictNode(ANA, "no such name", 1))
                 .isInstanceOf(ActionRefusedException.class)
                 .hasMessageContaining("the namespace is no longer served");
     }

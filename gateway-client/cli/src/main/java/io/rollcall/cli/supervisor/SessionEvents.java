@@ -31,7 +31,7 @@ class SessionEvents implements SessionListener {
                         case EPOCH_ENDED ->
                             "the namespace was reset, so this node's cluster has ended. Its data is kept;"
                                     + " to join the current cluster, start with an empty volume";
-                        default -> "this node was removed or revoked";
+                        default -> "this node was evicted or revoked";
                     });
         }
     }

@@ -56,7 +56,7 @@ class AccountsTest extends GatewayConsoleTest {
                         "{\"user\":\"anna\",\"access\":{\"global_role\":null,\"namespaces\":{\"alpha\":\"operator\"}},\"must_change_password\":true}")
                 .contains("\"global_role\":\"administrator\"")
                 .doesNotContain("argon2", "version");
-        assertThat(admin.get("/api/v1/tokens").body()).isEqualTo("{\"tokens\":[]}");
+        assertThat(admin.get("/api/v1/api-tokens").body()).isEqualTo("{\"api_tokens\":[]}");
     }
 
     @Test
@@ -130,9 +130,9 @@ class AccountsTest extends GatewayConsoleTest {
                     "/accounts",
                     "/accounts/admin",
                     "/accounts/nobody",
-                    "/tokens",
+                    "/api-tokens",
                     "/api/v1/accounts",
-                    "/api/v1/tokens")) {
+                    "/api/v1/api-tokens")) {
                 HttpResponse<String> response = browser.get(path);
                 assertThat(response.statusCode()).isEqualTo(403);
                 assertThat(response.body()).doesNotContain("data-user", "There is no account");
@@ -142,8 +142,8 @@ class AccountsTest extends GatewayConsoleTest {
                     "/accounts/admin/access",
                     "/accounts/admin/password",
                     "/accounts/admin/remove",
-                    "/tokens",
-                    "/tokens/job/remove")) {
+                    "/api-tokens",
+                    "/api-tokens/job/revoke")) {
                 HttpResponse<String> response = post(browser, path, GatewayFixture.access("administrator"));
                 assertThat(response.statusCode()).isEqualTo(403);
                 assertThat(response.body()).contains("Only administrators of all namespaces");
@@ -153,7 +153,7 @@ class AccountsTest extends GatewayConsoleTest {
     }
 
     @Test
-    void apiToken_grantsOnlyApiAccess_untilExpiredOrRemoved() throws Exception {
+    void apiToken_grantsOnlyApiAccess_untilExpiredOrRevoked() throws Exception {
         String token = fixture.createToken("job", "viewer", "alpha");
         assertThat(store.content()).contains("job").doesNotContain(token);
         assertThat(withToken("/api/v1/namespaces", token).body())
@@ -163,7 +163,7 @@ class AccountsTest extends GatewayConsoleTest {
         assertThat(withToken("/", token).statusCode()).isEqualTo(303);
         assertThat(withToken("/api/v1/namespaces", token + "x").statusCode()).isEqualTo(401);
         assertThat(fixture.audit.entries())
-                .contains("action: admin from 127.0.0.1: create-api-token job: viewer of alpha for 30 days")
+                .contains("action: admin from 127.0.0.1: create-api-token job: viewer of alpha for 30d")
                 .last()
                 .isEqualTo("sign-in refused:  from 127.0.0.1: UNKNOWN_TOKEN");
 
@@ -176,13 +176,13 @@ class AccountsTest extends GatewayConsoleTest {
         try (Browser.Stream stream =
                 fixture.newBrowser().events("/api/v1/events", "Authorization", "Bearer " + second)) {
             await().until(() -> stream.lines().contains("event: hello"));
-            assertThat(post(fixture.signedIn(), "/tokens/second/remove", Map.of())
+            assertThat(post(fixture.signedIn(), "/api-tokens/second/revoke", Map.of())
                             .statusCode())
                     .isEqualTo(303);
             await().until(stream::isClosed);
         }
         assertThat(withToken("/api/v1/namespaces", second).statusCode()).isEqualTo(401);
-        assertThat(fixture.audit.entries()).contains("action: admin from 127.0.0.1: remove-api-token second");
+        assertThat(fixture.audit.entries()).contains("action: admin from 127.0.0.1: revoke-api-token second");
     }
 
     @Test
@@ -193,7 +193,7 @@ class AccountsTest extends GatewayConsoleTest {
         assertThat(withToken("/api/v1/namespaces", fixture.createToken("job", "viewer"))
                         .statusCode())
                 .isEqualTo(200);
-        assertThat(fixture.signedIn().get("/tokens").body()).containsOnlyOnce("data-token=\"job\"");
+        assertThat(fixture.signedIn().get("/api-tokens").body()).containsOnlyOnce("data-token=\"job\"");
         assertThat(fixture.newBrowser().signInAs("anna", oneTimePassword).body())
                 .contains("has expired");
     }

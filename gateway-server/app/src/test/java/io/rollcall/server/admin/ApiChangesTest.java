@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that a change through the API is parsed strictly, and has the roles, limits and audit of the pages. */
 class ApiChangesTest extends GatewayConsoleTest {
 
-    private static final String REMOVE = "/namespaces/alpha/remove-nodes";
+    private static final String EVICT = "/namespaces/alpha/evict-nodes";
     private static final String REASON = "{'nodes': ['1'], 'reason': '100% broken'}";
     private static final String NEW_TOKEN = "{'name': 'more', 'role': 'administrator', 'all_namespaces': true}";
 
@@ -43,27 +43,27 @@ class ApiChangesTest extends GatewayConsoleTest {
             {reset, "{'epoch': 0, 'reason': 'x'}", "epoch: invalid value"},
             {reset, "{'epoch': 18446744073709551617, 'reason': 'x'}", "epoch: invalid value"},
             {reset, "{'epoch': null, 'reason': 'x'}", "epoch: this field is required"},
-            {REMOVE, "", "reason: this field is required"},
-            {REMOVE, "{'reason': 7}", "reason: invalid value (expected: a string)"},
-            {REMOVE, "{'reason': 'a\\nb'}", "reason: Remove the control characters"},
-            {REMOVE, "{'reason': 'a', 'reason': 'b'}", "has a duplicate field (line 1"},
-            {REMOVE, "{'reason': 'a'} {}", "not valid JSON"},
-            {REMOVE, "[".repeat(5_000), "not valid JSON"},
-            {REMOVE, "{'reason': 'a'}", "Select 1 to 100 nodes"},
-            {REMOVE, "{'reason': 'a', 'nodes': [1]}", "nodes: invalid value"},
-            {REMOVE, "{'reason': 'a', 'nodes': ['1', 'x']}", "invalid node id"},
-            {REMOVE, "[]", "must be a JSON object"},
+            {EVICT, "", "reason: this field is required"},
+            {EVICT, "{'reason': 7}", "reason: invalid value (expected: a string)"},
+            {EVICT, "{'reason': 'a\\nb'}", "reason: Remove the control characters"},
+            {EVICT, "{'reason': 'a', 'reason': 'b'}", "has a duplicate field (line 1"},
+            {EVICT, "{'reason': 'a'} {}", "not valid JSON"},
+            {EVICT, "[".repeat(5_000), "not valid JSON"},
+            {EVICT, "{'reason': 'a'}", "Select 1 to 100 nodes"},
+            {EVICT, "{'reason': 'a', 'nodes': [1]}", "nodes: invalid value"},
+            {EVICT, "{'reason': 'a', 'nodes': ['1', 'x']}", "invalid node id"},
+            {EVICT, "[]", "must be a JSON object"},
             {"/certificates/block", "{'member': 'x', 'serial': '1', 'reason': 'x'}", "member: "},
-            {"/tokens", "{'name': 'a', 'role': 'root', 'all_namespaces': true}", "role: unknown role"},
-            {"/tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': []}", "namespaces: either list"},
-            {"/tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': [1]}", "namespaces: invalid value"},
+            {"/api-tokens", "{'name': 'a', 'role': 'root', 'all_namespaces': true}", "role: unknown role"},
+            {"/api-tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': []}", "namespaces: either list"},
+            {"/api-tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': [1]}", "namespaces: invalid value"},
             {"/accounts", "{'user': 'a', 'role': 'viewer', 'namespaces': ['a'], 'all_namespaces': true}", "either list"}
         }) {
             assertRefused(post(admin, example[0], example[1]), 400, example[2]);
         }
-        assertRefused(post(admin, REMOVE, " ".repeat(20_000) + REASON), 413, "\"message\"");
+        assertRefused(post(admin, EVICT, " ".repeat(20_000) + REASON), 413, "\"message\"");
         assertRefused(
-                client.post("/api/v1" + REMOVE, Map.of("reason", "x"), "Authorization", "Bearer " + admin),
+                client.post("/api/v1" + EVICT, Map.of("reason", "x"), "Authorization", "Bearer " + admin),
                 415,
                 "application/json");
         assertThat(fixture.audit.entries()).noneMatch(entry -> entry.contains("token/job"));
@@ -74,19 +74,19 @@ class ApiChangesTest extends GatewayConsoleTest {
         String viewer = fixture.createToken("look", "viewer");
         String operator = fixture.createToken("ops", "operator", "alpha");
 
-        assertRefused(post(viewer, REMOVE, REASON), 403, "requires the operator role in alpha");
+        assertRefused(post(viewer, EVICT, REASON), 403, "requires the operator role in alpha");
         assertRefused(post(operator, "/namespaces", "{'name': 'more'}"), 403, "all namespaces");
-        assertRefused(post(operator, "/tokens", NEW_TOKEN), 403, "Only administrators of all namespaces");
+        assertRefused(post(operator, "/api-tokens", NEW_TOKEN), 403, "Only administrators of all namespaces");
         assertRefused(
                 client.sendJson("DELETE", "/api/v1/accounts/admin", "", "Authorization", "Bearer " + admin),
                 409,
                 "The last account");
-        assertThat(post(operator, REMOVE, REASON).statusCode()).isEqualTo(200);
-        assertRefused(post(operator, REMOVE, REASON), 404, "");
+        assertThat(post(operator, EVICT, REASON).statusCode()).isEqualTo(200);
+        assertRefused(post(operator, EVICT, REASON), 404, "");
         assertThat(fixture.audit.entries())
                 .contains(
-                        "action refused: token/look from 127.0.0.1: remove-node: FORBIDDEN",
-                        "action: token/ops from 127.0.0.1: remove-node node/1 of alpha: 100% broken");
+                        "action refused: token/look from 127.0.0.1: evict-node: FORBIDDEN",
+                        "action: token/ops from 127.0.0.1: evict-node node/1 of alpha: 100% broken");
 
         String reset = "{'epoch': 1, 'reason': 'x'}";
         for (int i = 0; i < 100; i++) {
@@ -96,7 +96,7 @@ class ApiChangesTest extends GatewayConsoleTest {
         for (int i = 0; i <= 100; i++) {
             assertRefused(post(admin, "/namespaces/alpha/reset", reset), 409, "still running");
         }
-        assertRefused(post(admin, "/tokens", NEW_TOKEN.replace("more", "job")), 409, "token named job already");
+        assertRefused(post(admin, "/api-tokens", NEW_TOKEN.replace("more", "job")), 409, "token named job already");
         assertThat(fixture.console.mayOperate("token/ops", "alpha")).isTrue();
         assertThat(fixture.console.mayOperate("token/ops", "beta")).isFalse();
         assertThat(fixture.console.mayOperate("token/look", "alpha")).isFalse();
@@ -113,19 +113,19 @@ class ApiChangesTest extends GatewayConsoleTest {
                 "requires an API token");
 
         fixture.gateway.freshness.isBehind = true;
-        assertRefused(post(admin, REMOVE, REASON), 503, "lost contact with etcd");
+        assertRefused(post(admin, EVICT, REASON), 503, "lost contact with etcd");
         fixture.gateway.freshness.isBehind = false;
         fixture.audit.setFailing(true);
-        assertRefused(post(admin, REMOVE, REASON), 503, "the audit log cannot be written");
+        assertRefused(post(admin, EVICT, REASON), 503, "the audit log cannot be written");
         fixture.audit.setFailing(false);
 
         // Another gateway has removed the token, and this gateway receives that change only during the second request.
         store.notifyListeners();
         store.all(Kind.API_TOKEN, (key, json) -> {}).keySet().forEach(key -> store.put(Kind.API_TOKEN, key, null));
-        assertRefused(post(admin, "/tokens", NEW_TOKEN), 409, "another request changed");
+        assertRefused(post(admin, "/api-tokens", NEW_TOKEN), 409, "another request changed");
         fixture.audit.records(); // Writes the queued events, which must not trigger the listener.
         fixture.gateway.audit.trail().onEvent(namespace -> store.notifyListeners());
-        assertRefused(post(admin, REMOVE, REASON), 409, "another request changed");
+        assertRefused(post(admin, EVICT, REASON), 409, "another request changed");
 
         assertThat(store.content()).doesNotContain("more");
         assertThat(fixture.state("alpha").node(NodeId.of(1))).isPresent();

@@ -116,10 +116,10 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
         addAnna(admin);
         createToken(admin);
         String account = version("/accounts/anna");
-        String token = version("/tokens");
+        String token = version("/api-tokens");
         assertThat(post(admin, "/accounts/anna/remove", "version", account).statusCode())
                 .isEqualTo(303);
-        assertThat(post(admin, "/tokens/job/remove", "version", token).statusCode())
+        assertThat(post(admin, "/api-tokens/job/revoke", "version", token).statusCode())
                 .isEqualTo(303);
         assertThat(addAnna(admin).statusCode()).isEqualTo(200);
         assertThat(createToken(admin).statusCode()).isEqualTo(200);
@@ -130,7 +130,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
                     .as(action)
                     .isEqualTo(409);
         }
-        assertThat(post(admin, "/tokens/job/remove", "version", token).statusCode())
+        assertThat(post(admin, "/api-tokens/job/revoke", "version", token).statusCode())
                 .isEqualTo(404);
     }
 
@@ -168,7 +168,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
 
     @Test
     void formForAFailedNode_doesNotRemoveTheNodeAfterItHasRegisteredAgain() {
-        String path = "/namespaces/alpha/remove-nodes?node=1";
+        String path = "/namespaces/alpha/evict-nodes?node=1";
         fixture.register("alpha", 1, List.of(TestNode.failed(1)));
         String form = version(path);
         fixture.join("alpha", TestNode.node(1));
@@ -231,7 +231,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
     }
 
     private static HttpResponse<String> createToken(Browser browser) {
-        return post(browser, "/tokens", "token", "job", "days", "1", "role", "viewer", "scope", "all");
+        return post(browser, "/api-tokens", "token", "job", "lifetime", "1d", "role", "viewer", "scope", "all");
     }
 
     private static HttpResponse<String> addAnna(Browser browser) {

@@ -128,7 +128,7 @@ class ConsoleAuditTest extends GatewayConsoleTest {
                 "/namespaces/alpha/reset",
                 "/namespaces/alpha/settings",
                 "/accounts/admin/password",
-                "/tokens")) {
+                "/api-tokens")) {
             int earlier = fixture.audit.entries().size();
             assertThat(viewer.post(path, form).statusCode()).as(path).isEqualTo(403);
             assertThat(fixture.audit.entries().stream().skip(earlier))

@@ -216,7 +216,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/connect", "identity", "0"), 200, "rollcall register --credentials alpha-node-0");
         assertResponse(submit(admin, "/connect", "identity", "0-7", "uses", "8", "lifetime", "2d"), 200);
         assertThat(submit(admin, "/connect", "identity", "reader/prom").body())
-                .contains("rollcall nodes --credentials alpha-reader-prom")
+                .contains("rollcall node list --credentials alpha-reader-prom")
                 .doesNotContain("Heartbeats");
 
         assertThat(enrollment.tokens())

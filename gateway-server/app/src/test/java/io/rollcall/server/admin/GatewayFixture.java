@@ -477,7 +477,7 @@ public final class GatewayFixture implements AutoCloseable {
 
     /** Creates an API token as the administrator, and returns its secret. */
     public String createToken(String name, String role, String... namespaces) throws IOException {
-        return issue(signedIn(), "/tokens", Map.of("token", name, "days", "30"), role, namespaces);
+        return issue(signedIn(), "/api-tokens", Map.of("token", name, "lifetime", "30d"), role, namespaces);
     }
 
     /** Submits a form that creates an account or API token, and returns the secret shown on the resulting page. */

@@ -90,30 +90,31 @@ class NodeListTest extends GatewayConsoleTest {
         assertThat(admin.get("/namespaces/alpha/revoke-nodes?node=1&node=2").body())
                 .contains("Running: node/1 (host-1).", "Without a lease: node/2 (host-2).", "leaves its cluster");
         assertThat(post("alpha/revoke", "1")).startsWith("200").contains(token.id());
-        assertThat(post("alpha/revoke", "1", "2", "node/2")).startsWith("200").containsOnlyOnce("node/2");
+        assertThat(post("alpha/revoke", "1", "2", "node/2")).startsWith("200").containsOnlyOnce("\"node/2\"");
         assertThat(listed("?state=revoked")).containsExactly("node/1", "node/2");
         assertThat(listed("?state=active")).containsExactly("node/9");
 
         assertThat(admin.get("/namespaces/alpha/remove-nodes?node=2&node=3").body())
-                .contains("lifts the revocation of node/2 (host-2).", "may stay in its cluster");
-        assertThat(post("alpha/remove", "2", "3", "9", "reader/prom")).startsWith("200");
+                .contains("lifts the revocation of node/2 (host-2).", "Its ID becomes free");
+        assertThat(post("alpha/evict", "9")).startsWith("200");
+        assertThat(post("alpha/remove", "2", "3", "reader/prom")).startsWith("200");
         assertThat(listed("")).containsExactly("node/1");
         assertThat(fixture.audit.entries())
                 .filteredOn(entry -> entry.contains("remove-node"))
-                .hasSize(4)
+                .hasSize(3)
                 .anyMatch(entry -> entry.endsWith("node/3 (host-3) of alpha: a test"));
     }
 
     @Test
     void aSelection_changesNothing_unlessItIsSmallListedAndPermitted() throws IOException {
         secret = fixture.createToken("ops", "operator", "alpha");
-        assertThat(post("alpha/remove", Collections.nCopies(101, "9").toArray(String[]::new)))
+        assertThat(post("alpha/evict", Collections.nCopies(101, "9").toArray(String[]::new)))
                 .startsWith("400")
                 .contains("Select 1 to 100 nodes");
         assertThat(post("alpha/remove", "9", "8")).startsWith("404").contains("node/8 is not listed");
         assertThat(post("alpha/remove", "9", "2")).startsWith("403").contains("administrator role");
         assertThat(listed("")).contains("node/9", "node/2");
-        assertThat(post("alpha/remove", Collections.nCopies(100, "9").toArray(String[]::new)))
+        assertThat(post("alpha/evict", Collections.nCopies(100, "9").toArray(String[]::new)))
                 .startsWith("200");
     }
 
@@ -154,15 +155,26 @@ class NodeListTest extends GatewayConsoleTest {
     void aSelection_stopsAtAnIdThatHasChanged_andWhenTheStoreIsSlow() throws IOException {
         EnrolledIdentity third = enrollment.enroll(token, "node/3", Duration.ZERO);
         store.beforeNextCommit(() -> enrollment.put(third.revoked(new Revocation("ana", Instant.now(), "stolen"))));
-        assertThat(post("alpha/remove", "2", "3", "1"))
+        assertThat(post("alpha/remove", "2", "3", "reader/prom"))
                 .startsWith("409")
                 .contains("succeeded for node/2, and stopped at node/3", "another request changed");
 
         store.beforeNextCommit(() -> fixture.advanceTime(Duration.ofSeconds(21)));
-        assertThat(post("alpha/remove", "3", "1"))
+        assertThat(post("alpha/remove", "3", "reader/prom"))
                 .startsWith("409")
-                .contains("succeeded for node/3, and stopped at node/1", "took too long", "partially_applied");
+                .contains("succeeded for node/3, and stopped at reader/prom", "took too long", "partially_applied");
         assertThat(listed("")).containsExactly("node/1", "node/9", "reader/prom");
+    }
+
+    @Test
+    void aNodeThatRegistersAfterTheSelectionWasChecked_isNotRemoved() throws IOException {
+        store.beforeNextCommit(() -> fixture.join("alpha", TestNode.node(3)));
+
+        assertThat(post("alpha/remove", "2", "3"))
+                .startsWith("409")
+                .contains("succeeded for node/2", "node/3 holds a lease");
+        assertThat(listed("?state=active&text=host-3")).containsExactly("node/3");
+        assertThat(admin.get("/namespaces/alpha/remove-nodes?node=3").body()).contains("Stop it or revoke it first");
     }
 
     @Test

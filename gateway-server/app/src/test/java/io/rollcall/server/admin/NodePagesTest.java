@@ -174,7 +174,7 @@ class NodePagesTest extends GatewayConsoleTest {
                 .containsPattern("class=\"unrecorded\" width=\"[23]\\d\\.\\d%\"");
 
         for (int id = 1; id <= 3; id++) {
-            fixture.submit("/namespaces/alpha/remove-nodes?node=" + id, Map.of("reason", "retired"));
+            fixture.submit("/namespaces/alpha/evict-nodes?node=" + id, Map.of("reason", "retired"));
         }
         fixture.register("alpha", 92, List.of(TestNode.leader(11)));
         recordMinutes(25);
@@ -372,7 +372,7 @@ class NodePagesTest extends GatewayConsoleTest {
     @Test
     void removingANode_requiresAReason_andIsAuditedFirst() {
         fixture.register("alpha", 7, nodes(3));
-        String path = "/namespaces/alpha/remove-nodes?node=2";
+        String path = "/namespaces/alpha/evict-nodes?node=2";
         assertThat(browser.get(path).body()).contains("other nodes no longer see it");
         assertThat(act(path, " ").statusCode()).isEqualTo(422);
         fixture.audit.setFailing(true);
@@ -388,7 +388,7 @@ class NodePagesTest extends GatewayConsoleTest {
     @Test
     void aReasonWithControlCharacters_isRefused() {
         fixture.register("alpha", 7, nodes(3));
-        String path = "/namespaces/alpha/remove-nodes?node=2";
+        String path = "/namespaces/alpha/evict-nodes?node=2";
         for (int control : new int[] {0x1B, '\n', 0x7F, 0x9B, 0x2028, 0x202E, 0x2066}) {
             HttpResponse<String> refused = act(path, "a" + Character.toString(control) + "b");
             assertThat(refused.statusCode()).as("U+%04X", control).isEqualTo(422);

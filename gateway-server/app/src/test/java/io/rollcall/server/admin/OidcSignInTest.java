@@ -164,9 +164,11 @@ class OidcSignInTest {
         provider.claims = token -> token.claim("preferred_username", "admin");
         Browser user = fixture.newBrowser();
         signIn(user);
-        GatewayFixture.issue(user, "/tokens", Map.of("token", "job", "days", "1"), "viewer");
+        GatewayFixture.issue(user, "/api-tokens", Map.of("token", "job", "lifetime", "1d"), "viewer");
         assertThat(fixture.audit.entries()).last().asString().startsWith("action: oidc/4711 from");
-        assertThat(user.get("/api/v1/tokens").body()).as("the token's creator").contains("\"oidc/4711\"");
+        assertThat(user.get("/api/v1/api-tokens").body())
+                .as("the token's creator")
+                .contains("\"oidc/4711\"");
     }
 
     @Test

@@ -216,11 +216,11 @@ class PagesTest extends GatewayConsoleTest {
                 "/gateways",
                 "/connect?namespace=alpha&node=7",
                 "/accounts",
-                "/tokens")) {
+                "/api-tokens")) {
             String page = browser.get(path).body();
             assertThat(page.substring(page.indexOf("<main ")))
                     .as(path)
-                    .doesNotContain("curl ", "rollcall nodes --", "rollcall doctor --");
+                    .doesNotContain("curl ", "rollcall node list --", "rollcall doctor --");
             Matcher found = apiMenu.matcher(page);
             assertThat(found.find()).as(path).isTrue();
             HttpResponse<String> json = browser.get(found.group(1).replace("&amp;", "&"));
@@ -305,11 +305,12 @@ class PagesTest extends GatewayConsoleTest {
 
         JsonNode node = json("/api/v1/namespaces/alpha/nodes").get("nodes").get(1);
         assertThat(node.get("node_id").asInt()).isEqualTo(2);
-        assertThat(node.get("ip_address").asText()).isEqualTo("10.0.0.2");
+        assertThat(node.get("host").asText()).isEqualTo("10.0.0.2");
         assertThat(node.get("status").asText()).isEqualTo("suspected");
-        assertThat(node.get("heartbeat_age").asDouble()).isEqualTo(12.0);
+        assertThat(json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asDouble())
+                .isEqualTo(12.0);
         assertThat(Instant.parse(node.get("last_seen").asText())).isBefore(Instant.now());
-        assertThat(node.has("join_timestamp")).isTrue();
+        assertThat(node.has("joined_at")).isTrue();
     }
 
     @Test

@@ -145,6 +145,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
                 "/namespaces/%s",
                 "/namespaces/%s/join-tokens",
                 "/namespaces/%s/events",
+                "/namespaces/%s/evict-nodes?node=" + NODE,
                 "/namespaces/%s/remove-nodes?node=" + NODE,
                 "/namespaces/%s/revoke-nodes?node=" + NODE,
                 "/namespaces/%s/settings",
@@ -177,6 +178,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
                 "/namespaces/%s/clear-leader",
                 "/namespaces/%s/join-tokens/" + NODE + "/revoke",
                 "/namespaces/%s/revoke-nodes?node=" + NODE,
+                "/namespaces/%s/evict-nodes?node=" + NODE,
                 "/namespaces/%s/remove-nodes?node=" + NODE)) {
             List<String> responses = Stream.of(OTHER, "nobody")
                     .map(name -> withoutTimes(tenantAdmin.post(

@@ -2,7 +2,8 @@ package io.rollcall.server.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.docs.SourceFiles.SourceFile;
+import io.rollcall.server.testing.SourceFiles;
+import io.rollcall.server.testing.SourceFiles.SourceFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;

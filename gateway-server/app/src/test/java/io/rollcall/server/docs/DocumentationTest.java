@@ -3,8 +3,9 @@ package io.rollcall.server.docs;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.docs.SourceFiles.SourceFile;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.SourceFiles;
+import io.rollcall.server.testing.SourceFiles.SourceFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +114,7 @@ class DocumentationTest {
     void manual_staysShort() {
         List<SourceFile> pages = filesEndingWith(".md")
                 .filter(page -> page.name().startsWith("docs/"))
+                .filter(page -> !page.name().endsWith("reference/commands.md")) // It repeats the output of --help.
                 .toList();
 
         assertThat(pages.size()).isBetween(1, MAX_PAGES);

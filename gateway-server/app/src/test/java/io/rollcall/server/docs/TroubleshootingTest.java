@@ -3,8 +3,9 @@ package io.rollcall.server.docs;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.docs.SourceFiles.SourceFile;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.SourceFiles;
+import io.rollcall.server.testing.SourceFiles.SourceFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

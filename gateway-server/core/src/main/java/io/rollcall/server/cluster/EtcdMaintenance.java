@@ -78,7 +78,7 @@ final class EtcdMaintenance {
                     AlarmType.ETCD_ROLLED_BACK,
                     "etcd was rolled back to an earlier state",
                     "this gateway refuses all writes, and acknowledged changes may have been lost",
-                    "if etcd was restored intentionally, run rollcall-gateway adopt-restore and restart all gateways");
+                    "if etcd was restored intentionally, run 'rollcall-gateway adopt-restore' and restart all gateways");
             alarms.raiseIf(
                     store.isOutdated(),
                     AlarmType.GATEWAY_OUTDATED,
@@ -106,7 +106,7 @@ final class EtcdMaintenance {
                     strays,
                     "this gateway does not use those endpoints",
                     "correct etcd-endpoints or its DNS records before the next restart. If etcd was restored as a new"
-                            + " cluster, run rollcall-gateway adopt-restore and restart all gateways");
+                            + " cluster, run 'rollcall-gateway adopt-restore' and restart all gateways");
             store.rollbackDetector().markRegistry();
             StatusResponse status = etcd.status();
             checkVersion(status.getVersion());

@@ -101,11 +101,9 @@ public record EpochWait(
     /** Returns how an operator can end the wait. */
     public String remedy(NamespaceName namespace) {
         String advice = leaseHolder == null
-                ? "if the cluster is gone, run 'rollcall reset-bootstrap " + namespace + " --force --reason TEXT'"
-                : "if that node is gone for good, run 'rollcall node remove " + namespace + " " + leaseHolder.id()
-                        + "'";
-        return advice + " with admin.json, or use the console"
-                + (leaseHolder == null ? "" : "; an enrolled node then loses its key and its id");
+                ? "if the cluster is gone, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'"
+                : "if that node is gone for good, run 'rollcall node evict " + namespace + " " + leaseHolder.id() + "'";
+        return advice + " with admin.json, or use the console";
     }
 
     /** Identifies the sessions to probe. A member that returns and expires again has another session. */

@@ -64,7 +64,7 @@ public final class LostBranchDetector {
                     subject(namespace),
                     caller + " is a member of epoch " + memberOfEpoch + ", which this registry has not reached",
                     "the members of that epoch are refused, and the namespace may have two clusters",
-                    "if the store was lost or restored, stop the nodes of the recorded cluster and reset the bootstrap"
+                    "if the store was lost or restored, stop the nodes of the recorded cluster and reset the cluster"
                             + " state; otherwise, check that the node's storage belongs to this namespace");
         }
     }

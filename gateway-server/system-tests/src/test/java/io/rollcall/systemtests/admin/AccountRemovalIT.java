@@ -61,7 +61,7 @@ class AccountRemovalIT {
                 .contains("No valid API token")
                 .doesNotContain("/revoke");
 
-        api.ok("DELETE /tokens/second");
+        api.ok("POST /api-tokens/second/revoke");
         assertThat(console.page("/accounts/admin"))
                 .contains("Join token " + usable)
                 .doesNotContain("API token second");

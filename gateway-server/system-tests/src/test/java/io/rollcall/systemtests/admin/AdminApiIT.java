@@ -61,7 +61,7 @@ class AdminApiIT {
             "{'user': 'anna', " + ACCESS,
             "PUT /accounts/{user}/access",
             "{" + ACCESS,
-            "POST /tokens",
+            "POST /api-tokens",
             "{'name': 'more', " + ACCESS);
 
     @RegisterExtension
@@ -182,6 +182,7 @@ class AdminApiIT {
                         "POST /namespaces/{name}/join-tokens/{id}/revoke",
                         "POST /namespaces/{name}/revoke-nodes",
                         "POST /namespaces/{name}/rotate-ca",
+                        "POST /namespaces/{name}/evict-nodes",
                         "POST /namespaces/{name}/remove-nodes",
                         "POST /namespaces/{name}/clear-leader",
                         "POST /namespaces/{name}/reset",
@@ -195,13 +196,13 @@ class AdminApiIT {
     }
 
     @Test
-    void anApiToken_canRemoveItself() throws Exception {
-        String secret = api.ok("POST /tokens", "{'name': 'once', 'role': 'administrator', 'all_namespaces': true}")
+    void anApiToken_canRevokeItself() throws Exception {
+        String secret = api.ok("POST /api-tokens", "{'name': 'once', 'role': 'administrator', 'all_namespaces': true}")
                 .get("secret")
                 .asText();
         ApiClient once = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), secret);
 
-        once.ok("DELETE /tokens/once");
+        once.ok("POST /api-tokens/once/revoke");
 
         assertThat(once.send("POST /namespaces", "{'name': 'late'}").status()).isEqualTo(401);
     }
@@ -217,7 +218,7 @@ class AdminApiIT {
         return route.contains("/certificates/") ? fileBased : managed;
     }
 
-    /** Ensures that node 1 is enrolled and registered, and that the newest join token is unused. */
+    /** Ensures that node 1 is enrolled and registered, that node 2 is only enrolled, and that the newest join token is unused. */
     private void populate(String namespace) throws Exception {
         IdentityName node = IdentityName.node(1);
         if (backend.admin().identity(namespace, node).isPresent()) {
@@ -227,6 +228,9 @@ class AdminApiIT {
                 .enroll(gateway, backend.token(namespace, "node/1"))
                 .connect(gateway)) {
             NodeCalls.register(channel, 1, ++incarnation);
+        }
+        if (backend.admin().identity(namespace, IdentityName.node(2)).isEmpty()) {
+            new EnrollmentClient(namespace).enroll(gateway, backend.token(namespace, "node/2"));
         }
         backend.token(namespace, 1);
     }
@@ -243,7 +247,7 @@ class AdminApiIT {
         boolean hasReason = OpenApi.properties(OpenApi.requestSchema(route)).containsKey("reason");
         String body = BODIES.getOrDefault(route, hasReason ? REASON : "").replace("{name}", namespace);
         if (route.endsWith("-nodes")) {
-            body = SELECTION.formatted(1);
+            body = SELECTION.formatted(route.endsWith("remove-nodes") ? 2 : 1);
         }
         if (body.contains("{epoch}")) {
             body = body.replace(
@@ -274,8 +278,8 @@ class AdminApiIT {
     void theCommands_enrollRotateRevokeAndDelete() throws Exception {
         AdminCli cli = AdminCli.create(dir, gateway.consoleUrl() + "/", ca, TOKEN);
         assertThat(cli.ok("namespace create shop --credential-lifetime 10m").err())
-                .contains("rollcall token create shop --admin ");
-        Result created = cli.ok("token create shop --uses 3 --node-ids 0-7 --lifetime 2h");
+                .contains("rollcall join-token create shop --admin ");
+        Result created = cli.ok("join-token create shop --uses 3 --node-ids 0-7 --lifetime 2h");
         assertThat(created.out()).hasLineCount(1);
         assertThat(created.err()).contains("enrolls up to 3 nodes (ids 0-7) in shop");
         JoinToken token = JoinToken.parse(created.out());
@@ -283,12 +287,12 @@ class AdminApiIT {
         assertThat(new EnrollmentClient("shop").enroll(gateway, token).identity())
                 .isEqualTo("node/0");
         JsonNode reader =
-                cli.ok("token create shop --reader prom --json").json().get(0);
+                cli.ok("join-token create shop --reader prom --json").json().get(0);
         assertThat(new EnrollmentClient("shop")
                         .enroll(gateway, JoinToken.parse(reader.get("token").asText()))
                         .identity())
                 .isEqualTo("reader/prom");
-        assertThat(cli.ok("token list shop").out()).containsPattern(id + " +usable +nodes 0-7 +1/3 +node/0 ");
+        assertThat(cli.ok("join-token list shop").out()).containsPattern(id + " +usable +nodes 0-7 +1/3 +node/0 ");
         assertThat(cli.ok("namespace list").out())
                 .containsPattern("shop +managed")
                 .containsPattern("alpha +" + TYPE_OF_ALPHA);
@@ -298,24 +302,26 @@ class AdminApiIT {
                 .containsPattern("identities +2 enrolled, 2 outdated")
                 .containsPattern("CA 1 +signs since \\S+, retires by ")
                 .containsPattern("CA 2 +trusted, signs by ");
-        assertThat(cli.ok("namespace rotate-ca shop --force").out()).containsPattern("CA 2 +signs since ");
-        assertThat(cli.ok("node list shop").out()).containsPattern("node/0 +- +offline +- +enrolled,outdated +\\S+Z");
+        assertThat(cli.ok("namespace rotate-ca shop --force --yes").out()).containsPattern("CA 2 +signs since ");
+        assertThat(cli.ok("node list shop").out())
+                .containsPattern("\n0 +- +- +offline +- +- +- +enrolled,outdated +\\d+ \\w+ ago");
         assertThat(cli.ok("node list shop --state offline").out())
-                .contains("node/0")
+                .contains("\n0 ")
                 .doesNotContain("prom");
         assertThat(cli.ok("node list shop --search prom").out())
                 .contains("reader/prom")
-                .doesNotContain("node/0");
-        assertThat(cli.ok("node revoke shop 0 reader/prom --reason stolen").err())
+                .doesNotContain("\n0 ");
+        assertThat(cli.ok("node revoke shop 0 reader/prom --reason stolen --yes")
+                        .err())
                 .contains("Join token " + id + " was revoked too");
-        cli.ok("node remove shop reader/prom");
+        cli.ok("node remove shop reader/prom --yes");
         assertThat(cli.ok("node list shop --json").json()).singleElement().satisfies(node -> {
             assertThat(node.at("/enrollment/revocation/reason").asText()).isEqualTo("stolen");
             assertThat(node.requiredAt("/enrollment/outdated").asBoolean()).isFalse();
         });
         JoinToken leaked =
-                JoinToken.parse(cli.ok("token create shop --node-id 5").out());
-        cli.ok("token revoke shop " + leaked.format());
+                JoinToken.parse(cli.ok("join-token create shop --node-id 5").out());
+        cli.ok("join-token revoke --yes shop " + leaked.format());
         assertThat(new EnrollmentClient("shop").enroll(gateway, leaked).message())
                 .contains("revoked");
 
@@ -333,12 +339,12 @@ class AdminApiIT {
                 .contains("10m")
                 .doesNotContain("pods");
 
-        cli.assertFails("namespace delete shop", 2, "--confirm shop");
-        cli.assertFails("namespace delete shop --confirm shoq", 2, "nothing was deleted");
+        cli.assertFails("namespace delete shop", 2, "pass --yes");
+
         if (!GatewayBuilder.isEtcdRun()) {
-            cli.assertFails("namespace delete alpha --confirm alpha", 1, "remove it from the file first");
+            cli.assertFails("namespace delete alpha --yes", 1, "remove it from the file first");
         }
-        assertThat(cli.ok("namespace delete shop --confirm shop").out()).contains("namespace shop deleted");
+        assertThat(cli.ok("namespace delete shop --yes").out()).contains("namespace shop deleted");
         assertThat(cli.ok("namespace list").out()).doesNotContain("shop");
     }
 
@@ -372,10 +378,10 @@ class AdminApiIT {
     void eachFailureOfACommand_hasItsOwnMessage() throws Exception {
         String url = gateway.consoleUrl();
         String name = backend.newNamespace();
-        String list = "token list " + name;
+        String list = "join-token list " + name;
         AdminCli cli = AdminCli.create(dir, url, ca, TOKEN);
-        cli.assertFails("token create nowhere", 5, "Namespace not found");
-        cli.assertFails("token create alpha", 1, "alpha is not a managed namespace");
+        cli.assertFails("join-token create nowhere", 5, "Namespace not found");
+        cli.assertFails("join-token create alpha", 1, "alpha is not a managed namespace");
         cli.assertFails("namespace create " + name + " --set quota-nodes=1", 1, "Nothing was changed");
         cli.assertFails("namespace create Upper", 2, "name: ", "lower-case");
         cli.assertFails(
@@ -386,8 +392,8 @@ class AdminApiIT {
                 2,
                 "kubernetes.service_account: this field is required");
         cli.assertFails("namespace create pods --kubernetes sts=db", 2, "'sts=db' is unknown");
-        cli.assertFails("token create " + name + " --node-id 1 --reader a", 2, "only one of");
-        cli.assertFails("token create " + name + " --node-id 1 --uses 2", 2, "can be used only once");
+        cli.assertFails("join-token create " + name + " --node-id 1 --reader a", 2, "only one of");
+        cli.assertFails("join-token create " + name + " --node-id 1 --uses 2", 2, "can be used only once");
         cli.assertFails("node revoke " + name + " 9 --json", 5, "{\"error\":\"node/9 is not listed");
         cli.assertFails("node remove " + name + " node/..", 2, "invalid node id");
 
@@ -405,6 +411,7 @@ class AdminApiIT {
         AdminCli viewer = AdminCli.create(
                 dir, url, ca, api.withNewToken("reads", "viewer", name).token());
         viewer.ok(list);
-        viewer.assertFails("token create " + name, 1, "requires the administrator role in " + name, "lacks that role");
+        viewer.assertFails(
+                "join-token create " + name, 1, "requires the administrator role in " + name, "lacks that role");
     }
 }

@@ -46,7 +46,7 @@ public final class ApiClient {
     /** Creates an API token that has a role in the given namespaces, and returns a client that uses it. */
     public ApiClient withNewToken(String name, String role, String... namespaces) throws Exception {
         JsonNode created = ok(
-                "POST /tokens",
+                "POST /api-tokens",
                 "{'name': '%s', 'role': '%s', 'namespaces': ['%s']}"
                         .formatted(name, role, String.join("', '", namespaces)));
         return new ApiClient(http, consoleUrl, created.get("secret").asText());

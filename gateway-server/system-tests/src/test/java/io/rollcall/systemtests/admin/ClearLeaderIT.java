@@ -73,7 +73,7 @@ class ClearLeaderIT {
             NodeCalls.reportLeader(other, 2, 22, Long.MAX_VALUE);
             awaitTerm(member, Long.MAX_VALUE);
 
-            cli.ok("namespace clear-leader alpha --reason mistake");
+            cli.ok("cluster clear-leader alpha --reason mistake --yes");
 
             awaitTerm(member, 5);
             assertThat(member.view().orElseThrow().leader().nodeId()).hasValue(1);

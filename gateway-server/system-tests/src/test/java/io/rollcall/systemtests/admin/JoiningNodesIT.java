@@ -56,14 +56,15 @@ class JoiningNodesIT {
             NodeCalls.join(three, 3, request -> request.setJoining(false));
             NodeCalls.join(three, 3, request -> request.setJoining(false).putMetadata("round", "2"));
             assertWaits("creating_cluster", "bootstrap_pending", "bootstrap_pending", "");
-            assertThat(cli("nodes"))
+            assertThat(cli("node", "list"))
                     .containsPattern("2 +joining +active .* waiting for bootstrap node 1")
                     .containsPattern("4 +ineligible +active");
-            assertThat(cli("stats")).containsPattern("bootstrap policy +once");
+            assertThat(cli("status")).containsPattern("bootstrap policy +once");
             assertThat(api.ok("GET /namespaces/alpha").get("issues")).isEmpty();
 
             StringWriter watched = new StringWriter();
-            CompletableFuture<Void> watch = CompletableFuture.runAsync(() -> run(watched, "watch", "--count=6"));
+            CompletableFuture<Void> watch =
+                    CompletableFuture.runAsync(() -> run(watched, "node", "watch", "--count=6"));
             await().until(() -> watched.toString().contains("node 1: creating the cluster"));
             NodeCalls.reportReady(one, 1, 1);
             assertWaits("", "joining", "", "");
@@ -77,7 +78,8 @@ class JoiningNodesIT {
             String conflict = "nodes 1 and 3 both keep reporting themselves as the leader";
             await().until(watch::isDone);
             watch.join();
-            assertThat(List.of(cli("leader"), watched.toString(), issues())).allMatch(text -> text.contains(conflict));
+            assertThat(List.of(cli("cluster", "leader"), watched.toString(), issues()))
+                    .allMatch(text -> text.contains(conflict));
 
             gateway.elapse(Duration.ofMinutes(6));
             await().until(() ->
@@ -103,14 +105,14 @@ class JoiningNodesIT {
             assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("ready").asBoolean())
                     .isFalse();
 
-            api.ok("POST /namespaces/alpha/remove-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
+            api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
             assertLeaderMissing(1);
-            api.ok("POST /namespaces/alpha/remove-nodes", "{'nodes': ['3'], 'reason': 'a test'}");
+            api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['3'], 'reason': 'a test'}");
             assertWaits("no_ready_member", "");
             assertLeaderMissing(0); // Neither a waiting node nor a listed one needs a leader.
-            assertThat(List.of(cli("nodes"), issues())).allSatisfy(text -> assertThat(text)
+            assertThat(List.of(cli("node", "list"), issues())).allSatisfy(text -> assertThat(text)
                     .contains("when-empty")
-                    .containsPattern("rollcall reset-bootstrap \\S+ --force"));
+                    .containsPattern("rollcall cluster reset \\S+ --force"));
 
             api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
             assertWaits("earlier_epoch", "");
@@ -136,8 +138,8 @@ class JoiningNodesIT {
             fromApi.add(node.at("/waiting/reason").asText());
         }
         assertThat(fromApi).containsExactly(reasons);
-        assertThat(new AdminCli.Result(0, cli("nodes", "--json"), "").json())
-                .map(node -> node.get("waiting").asText(""))
+        assertThat(new AdminCli.Result(0, cli("node", "list", "--json"), "").json())
+                .map(node -> node.at("/waiting/reason").asText())
                 .containsExactly(reasons);
     }
 
@@ -160,7 +162,7 @@ class JoiningNodesIT {
         all.addAll(List.of(
                 "--target",
                 gateway.target(),
-                "--timeout=60",
+                "--timeout=60s",
                 "--credentials",
                 gateway.certs().dir().resolve("alpha/operator-admin").toString()));
         PrintWriter writer = new PrintWriter(output, true);

@@ -126,7 +126,8 @@ final class OpenApi {
 
     private static Stream<JsonNode> withBases(JsonNode schema) {
         return Stream.concat(
-                Stream.of(schema), schema.path("allOf").valueStream().map(OpenApi::resolve));
+                Stream.of(schema),
+                schema.path("allOf").valueStream().map(OpenApi::resolve).flatMap(OpenApi::withBases));
     }
 
     private static JsonNode resolve(JsonNode node) {

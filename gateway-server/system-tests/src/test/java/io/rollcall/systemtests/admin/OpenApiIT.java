@@ -41,8 +41,7 @@ class OpenApiIT {
             Map.entry("/create-namespace", "POST /namespaces"),
             Map.entry("/namespaces/{name}/configure", "PATCH /namespaces/{name}"),
             Map.entry("/namespaces/{name}/delete", "DELETE /namespaces/{name}"),
-            Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"),
-            Map.entry("/tokens/{token}/remove", "DELETE /tokens/{token}"));
+            Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"));
 
     private static GatewayFixture fixture;
     private static ApiClient api;
@@ -132,7 +131,7 @@ class OpenApiIT {
         api.ok("POST /certificates/block", certificate);
         api.ok("PATCH /namespaces/alpha", "{'quota_nodes': '5', 'reason': 'a test'}");
         api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['alpha']}");
-        api.ok("POST /tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'days': 1}");
+        api.ok("POST /api-tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'lifetime': 86400}");
 
         String event = api.ok("GET /audit").at("/events/0/id").asText();
         Set<String> routes = new TreeSet<>(OpenApi.OPERATIONS.keySet());
@@ -152,7 +151,10 @@ class OpenApiIT {
                 "PUT /namespaces/applied",
                 "{'definition': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'}, 'files': {'ca': '" + ca
                         + "', 'keys': '" + keys + "'}}");
-        api.ok("POST /namespaces/alpha/remove-nodes", "{'nodes': ['2'], 'reason': 'a test'}");
+        api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['2'], 'reason': 'a test'}");
+        TestEnrollment enrollment = new TestEnrollment(fixture);
+        enrollment.enroll(enrollment.addToken("old", "token0000001", 1, Duration.ZERO), "node/1", Duration.ZERO);
+        api.ok("POST /namespaces/old/remove-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/revoke-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/clear-leader", "{'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
@@ -160,7 +162,7 @@ class OpenApiIT {
         api.ok("PUT /accounts/anna/access", "{'role': 'operator', 'all_namespaces': true}");
         api.ok("POST /accounts/anna/password");
         api.ok("DELETE /accounts/anna");
-        api.ok("DELETE /tokens/job");
+        api.ok("POST /api-tokens/job/revoke");
         api.ok("DELETE /namespaces/old", "{'confirm': 'old'}");
 
         assertThat(api.succeeded).containsAll(routes);

@@ -131,8 +131,8 @@ class ProvisioningIT {
         assertReason(admin, create + dir.resolve("other.json"), 1, "already_exists");
         assertReason(admin, create + dir.resolve("missing/other.json"), 74, "write_failed");
         assertThat(dir.resolve("other.json")).doesNotExist();
-        assertReason(admin, "leader", 2, "invalid_arguments");
-        assertReason(admin, "leader alpha --target other:8090", 2, "invalid_arguments");
+        assertReason(admin, "cluster leader", 2, "invalid_arguments");
+        assertReason(admin, "cluster leader alpha --target other:8090", 2, "invalid_arguments");
     }
 
     @Test
@@ -144,9 +144,9 @@ class ProvisioningIT {
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        shop.ok("token create shop");
-        assertReason(shop, "leader alpha", 5, "not_found");
-        assertReason(shop, "reset-bootstrap alpha --reason x", 5, "not_found");
+        shop.ok("join-token create shop");
+        assertReason(shop, "cluster leader alpha", 5, "not_found");
+        assertReason(shop, "cluster reset alpha --reason x", 5, "not_found");
         for (String command : List.of(
                 "namespace create shop",
                 "namespace create alpha",
@@ -155,7 +155,7 @@ class ProvisioningIT {
             assertReason(shop, command, 1, "forbidden");
         }
 
-        admin.ok("api-token remove shop");
+        admin.ok("api-token revoke shop --yes");
         admin.ok("api-token create shop --namespace shop --output " + dir.resolve("successor.json"));
         assertReason(admin, "api-token create shop --namespace shop --output " + file, 4, "unauthorized");
     }
@@ -163,27 +163,28 @@ class ProvisioningIT {
     @Test
     void adminJson_showsTheLeader_andResetsTheBootstrap() throws Exception {
         String name = running.newNamespace();
-        assertThat(admin.run("leader " + name)).isEqualTo(new AdminCli.Result(5, "no leader\n", ""));
+        assertThat(admin.run("cluster leader " + name)).isEqualTo(new AdminCli.Result(5, "no leader\n", ""));
         try (MemberChannel node = new EnrollmentClient(name)
                 .enroll(running.gateway(), running.token(name, 1))
                 .connect(running.gateway())) {
             NodeCalls.register(node, 1, 1);
             NodeCalls.reportLeader(node, 1, 1, 7);
 
-            assertThat(admin.ok("leader " + name).out()).matches("node 1 at \\S+, term 7\n");
-            assertThat(admin.ok("leader " + name + " --json")
+            assertThat(admin.ok("cluster leader " + name).out()).matches("node 1 at \\S+, term 7\n");
+            assertThat(admin.ok("cluster leader " + name + " --json")
                             .json()
                             .get(0)
-                            .at("/leader/node")
+                            .at("/leader/node_id")
                             .asInt())
                     .isEqualTo(1);
-            assertReason(admin, "reset-bootstrap " + name + " --reason x", 1, "NODES_RUNNING");
+            assertReason(admin, "cluster reset " + name + " --reason x", 1, "NODES_RUNNING");
 
             String advice = new EpochWait(EpochWait.Kind.RESET, "", null, List.of()).remedy(new NamespaceName(name));
-            assertThat(admin.ok(advice.replaceFirst(".*'rollcall ([^']*)'.*", "$1"))
+            assertThat(admin.ok(advice.replaceFirst(".*'rollcall ([^']*)'.*", "$1 --yes"))
                             .out())
                     .startsWith("epoch 2 started");
-            assertThat(admin.run("leader " + name + " --json").out()).contains("\"leader\":null", "\"epoch\":2");
+            assertThat(admin.run("cluster leader " + name + " --json").out())
+                    .contains("\"leader\":null", "\"epoch\":2");
         }
     }
 

@@ -30,7 +30,7 @@ class TokenExpiryIT {
                     .startsWith("{\"warning\":")
                     .contains("expires at", "reset-admin-token");
             Browser admin = fixture.signedIn();
-            assertThat(admin.get("/tokens").body()).contains("expires soon");
+            assertThat(admin.get("/api-tokens").body()).contains("expires soon");
             await().untilAsserted(
                             () -> assertThat(admin.get("/").body()).contains("API token admin-", "reset-admin-token"));
             assertThat(fixture.signedIn("anna", "administrator", "alpha")

@@ -143,7 +143,7 @@ class AnyGatewayIT {
 
             ConsoleHttp console = new ConsoleHttp(other);
             console.signIn("admin", first.consolePassword());
-            assertThat(console.submit("/namespaces/alpha/remove-nodes?node=2", Map.of("reason", "a test"))
+            assertThat(console.submit("/namespaces/alpha/evict-nodes?node=2", Map.of("reason", "a test"))
                             .statusCode())
                     .isEqualTo(303);
             assertThat(stub(node1)
@@ -160,14 +160,14 @@ class AnyGatewayIT {
                 register(node0, 0, 100);
                 assertThat(heartbeat(node0, 0, 100).getStatus()).isEqualTo("acknowledged");
                 assertThat(listed(node0)).containsExactly(0, 1);
-                console.submit("/namespaces/alpha/remove-nodes?node=0", Map.of("reason", "a test"));
+                console.submit("/namespaces/alpha/evict-nodes?node=0", Map.of("reason", "a test"));
                 assertThat(listed(node0)).containsExactly(1);
             }
 
             ApiClient api =
                     new ApiClient(ConsoleHttp.client(other), other.consoleUrl(), console.addToken("job", "operator"));
             await("the owner to receive the API token")
-                    .until(() -> api.send("POST /namespaces/alpha/remove-nodes", "{'nodes': ['1'], 'reason': 'a test'}")
+                    .until(() -> api.send("POST /namespaces/alpha/evict-nodes", "{'nodes': ['1'], 'reason': 'a test'}")
                                     .status()
                             == 200);
         }

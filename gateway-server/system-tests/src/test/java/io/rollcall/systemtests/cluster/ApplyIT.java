@@ -173,7 +173,7 @@ class ApplyIT {
         try (InProcessGateway first = gateway("a").start()) {
             AdminCli cli = AdminCli.at(first);
             cli.ok(apply);
-            cli.ok("namespace delete beta --confirm beta");
+            cli.ok("namespace delete beta --yes");
             TenantFiles.write(files.yaml, files.withAlphaSetting("bootstrap-policy: when-empty"));
             String[] command = (apply + " --watch --admin " + cli.adminFile()).split(" ");
             try (ChildProcess watch = ChildProcess.rollcall(List.of(), List.of(), Map.of(), command)) {

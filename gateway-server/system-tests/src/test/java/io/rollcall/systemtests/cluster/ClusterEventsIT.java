@@ -53,7 +53,7 @@ class ClusterEventsIT {
             assertThat(changes(other, console))
                     .containsOnlyOnce("Node 1 registered")
                     .containsOnlyOnce("Node 2 registered");
-            assertThat(console.submit("/namespaces/alpha/remove-nodes?node=2", Map.of("reason", "a test"))
+            assertThat(console.submit("/namespaces/alpha/evict-nodes?node=2", Map.of("reason", "a test"))
                             .statusCode())
                     .isEqualTo(303);
 
@@ -61,7 +61,7 @@ class ClusterEventsIT {
                 assertThat(changes(restarted, console))
                         .containsOnlyOnce("Node 1 registered")
                         .containsOnlyOnce("Node 2 registered")
-                        .containsOnlyOnce("Node 2 was removed");
+                        .containsOnlyOnce("Node 2 was deregistered");
                 assertThat(withSessionOf(console, restarted).page("/events"))
                         .contains("so that another gateway can take it over")
                         .doesNotContain("stopped serving");

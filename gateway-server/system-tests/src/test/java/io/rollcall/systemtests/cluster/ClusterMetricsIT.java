@@ -67,7 +67,7 @@ class ClusterMetricsIT {
             heartbeat(indirect, 2, 22);
             ConsoleHttp console = new ConsoleHttp(standby);
             console.signIn("admin", owner.consolePassword());
-            assertThat(console.submit("/namespaces/alpha/remove-nodes?node=1", Map.of("reason", "a test"))
+            assertThat(console.submit("/namespaces/alpha/evict-nodes?node=1", Map.of("reason", "a test"))
                             .statusCode())
                     .isEqualTo(303);
             assertThat(value(standby, forwarded("write"))).isOne();

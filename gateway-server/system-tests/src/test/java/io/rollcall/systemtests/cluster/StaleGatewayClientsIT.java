@@ -120,7 +120,7 @@ class StaleGatewayClientsIT {
         System.out.printf("StaleGatewayClientsIT: reaches peer %s, owner %s: %s%n", reachesPeer, isOwner, times);
         assertThat(times.values()).allSatisfy(time -> assertThat(time)
                 .isLessThan(LEASE.plus(GRACE).plusSeconds(5)));
-        assertThat(runCli(String.join(",", targets), "leader")).isEqualTo("node 3 at 10.0.0.3:5000, term 2");
+        assertThat(runCli(String.join(",", targets), "cluster", "leader")).isEqualTo("node 3 at 10.0.0.3:5000, term 2");
         await().untilAsserted(() -> assertThat(runCli(isolated.target(), "doctor"))
                 .contains(reachesPeer ? "FAIL  state: " : "WARN  state: "));
         await().until(() -> session.state() == SessionState.REGISTERED);
@@ -149,16 +149,17 @@ class StaleGatewayClientsIT {
         assertThat(reader.nodes().nodes()).hasSize(2);
         assertThat(watch.age().orElseThrow()).isGreaterThan(LEASE);
         assertThat(lastPythonLine()).isEqualTo("watch=2 read=2 stale=True");
-        for (String command : List.of("leader", "nodes", "stats")) {
-            assertThat(runCli(String.join(",", targets), command))
+        for (String command : List.of("cluster leader", "node list", "status")) {
+            assertThat(runCli(String.join(",", targets), command.split(" ")))
                     .startsWith("rollcall: warning: the gateway has lost");
-            assertThat(runCli(String.join(",", targets), command, "--json").lines())
+            assertThat(runCli(String.join(",", targets), (command + " --json").split(" "))
+                            .lines())
                     .hasSizeGreaterThan(1)
                     .allMatch(line -> line.matches(".*\"state_age_ms\":[1-9].*"));
         }
         assertThat(runCli(isolated.target(), "doctor")).contains("WARN  state: ");
-        assertThat(runCli(isolated.target(), "xds")).startsWith("rollcall: warning: ");
-        assertThat(runCli(isolated.target(), "watch", "--count=0", "--json"))
+        assertThat(runCli(isolated.target(), "xds", "status")).startsWith("rollcall: warning: ");
+        assertThat(runCli(isolated.target(), "node", "watch", "--count=0", "--json"))
                 .contains("{\"warning\":", "{\"event\":\"stale\"");
 
         etcd.members().get(0).start();

@@ -101,7 +101,7 @@ class StaleGatewayIT {
                 .extracting(LongLivedClient::reason)
                 .isEqualTo("UNAUTHENTICATED CREDENTIAL_REVOKED");
         assertThat(removedUser
-                        .submit("/namespaces/alpha/remove-nodes?node=2", Map.of("reason", "a test"))
+                        .submit("/namespaces/alpha/evict-nodes?node=2", Map.of("reason", "a test"))
                         .body())
                 .contains("Nothing was changed: your account was removed");
     }
@@ -220,7 +220,7 @@ class StaleGatewayIT {
                 .toString(16);
         assertThat(List.of(
                         admin.submit("/accounts/" + GatewayUsers.ACCOUNT + "/remove", Map.of()),
-                        admin.submit("/tokens/" + GatewayUsers.TOKEN + "/remove", Map.of()),
+                        admin.submit("/api-tokens/" + GatewayUsers.TOKEN + "/revoke", Map.of()),
                         admin.submit(
                                 "/certificates/block",
                                 Map.of("member", "alpha/node/2", "serial", serial, "reason", "a test"))))

@@ -170,7 +170,7 @@ class StandbyReadsIT {
             awaitRevision(atStandby, replaced);
 
             etcdTraffic.acquire();
-            assertThat(console.submit("/namespaces/alpha/remove-nodes?node=1", Map.of("reason", "a test"))
+            assertThat(console.submit("/namespaces/alpha/evict-nodes?node=1", Map.of("reason", "a test"))
                             .body())
                     .contains("The change was applied, but this gateway has not received it");
             assertBehind(CompletableFuture.supplyAsync(() -> healthRevision(atStandby)));

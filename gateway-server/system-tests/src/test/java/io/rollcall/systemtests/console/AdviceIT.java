@@ -46,8 +46,8 @@ class AdviceIT {
             assertThatThrownBy(() -> NodeCalls.register(overQuota, 5, 55)).isInstanceOf(StatusRuntimeException.class);
             awaitAdvice(admin, "alpha", 5, "raise quota-nodes");
 
-            submit(admin, "/namespaces/alpha/remove-nodes?node=3", Map.of());
-            awaitAdvice(admin, "alpha", 3, "the node has left or was removed", "restart the node");
+            submit(admin, "/namespaces/alpha/evict-nodes?node=3", Map.of());
+            awaitAdvice(admin, "alpha", 3, "the node has left or was evicted", "restart the node");
 
             String serial = files.alpha
                     .node(2)

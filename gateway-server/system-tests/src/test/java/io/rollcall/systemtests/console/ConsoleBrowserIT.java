@@ -213,7 +213,7 @@ class ConsoleBrowserIT {
         pressUntilFocused(page, "j", "#node-9");
         page.keyboard().press("Enter");
         assertThat(page).hasURL(Pattern.compile("/nodes/9$"));
-        pressUntilFocused(page, "Tab", "a[href$='/remove-nodes?node=9']");
+        pressUntilFocused(page, "Tab", "a[href$='/evict-nodes?node=9']");
         page.keyboard().press("Enter");
         assertThat(page.locator("#reason")).isVisible();
         pressUntilFocused(page, "Tab", "#reason");

@@ -70,7 +70,7 @@ class ConsoleFloodIT {
                     new Flood("/namespaces/alpha/settings", 100),
                     new Flood("/namespaces/alpha/events", 100),
                     new Flood("/namespaces/alpha/revoke-nodes?" + selection, 100),
-                    new Flood("/namespaces/alpha/remove-nodes?" + selection, 100),
+                    new Flood("/namespaces/alpha/evict-nodes?" + selection, 100),
                     new Flood("/namespaces/alpha?text=xxy&order=name", 100),
                     new Flood("/namespaces/alpha?size=1000", 100))) {
                 run(flood, gateway, attacker, other);

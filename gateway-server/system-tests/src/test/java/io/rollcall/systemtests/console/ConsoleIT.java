@@ -54,7 +54,7 @@ class ConsoleIT {
 
             Locator attention = page.getByTestId("attention");
             assertThat(attention).containsText("1 node is suspected");
-            assertThat(attention).containsText(Pattern.compile("'rollcall node remove \\S+ 1'"));
+            assertThat(attention).containsText(Pattern.compile("'rollcall node evict \\S+ 1'"));
             assertThat(attention).containsText("lease expires in 10 s");
             gateway.elapse(Duration.ofSeconds(2));
             assertThat(attention).containsText("lease expires in 8 s");

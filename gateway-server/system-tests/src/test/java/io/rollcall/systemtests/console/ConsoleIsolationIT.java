@@ -99,8 +99,7 @@ class ConsoleIsolationIT {
 
         // The same requests succeed in the administrator's own namespace.
         assertThat(content(anna, "/namespaces/alpha", "Accept", "text/html")).contains("data-node-id=\"1\"");
-        assertThat(submit(anna, "/namespaces/alpha/remove-nodes?node=1", "alpha")
-                        .statusCode())
+        assertThat(submit(anna, "/namespaces/alpha/evict-nodes?node=1", "alpha").statusCode())
                 .isEqualTo(303);
         assertThat(submit(anna, "/certificates/block", "alpha").statusCode()).isEqualTo(303);
         assertThat(submit(anna, "/certificates/unblock", "alpha").statusCode()).isEqualTo(303);

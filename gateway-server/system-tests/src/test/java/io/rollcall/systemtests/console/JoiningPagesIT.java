@@ -120,7 +120,7 @@ class JoiningPagesIT {
             assertThat(page.getByTestId("node")).containsText("Each gateway shows only its own refusals");
             check("refusal-node");
 
-            admin.submit("/namespaces/alpha/remove-nodes?node=1", Map.of("reason", "a test"));
+            admin.submit("/namespaces/alpha/evict-nodes?node=1", Map.of("reason", "a test"));
             NodeCalls.register(two, 2, 3);
             assertThat(page.getByTestId("problem")).hasCount(0);
         }

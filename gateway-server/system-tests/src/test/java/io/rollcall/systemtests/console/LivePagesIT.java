@@ -171,7 +171,7 @@ class LivePagesIT extends ChromiumIT {
         click(page, "Add account");
         String oneTimePassword = page.getByTestId("secret").textContent();
         check(page, "account-added-" + display);
-        page.navigate(url("/tokens"));
+        page.navigate(url("/api-tokens"));
         page.getByLabel("Token name").fill("backup-job");
         page.getByLabel("Scope").selectOption("all");
         click(page, "Create token");

@@ -46,7 +46,7 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces",
             "/namespaces/vision-train",
             "/namespaces/vision-train/nodes/11",
-            "/namespaces/vision-train/remove-nodes?node=17",
+            "/namespaces/vision-train/evict-nodes?node=17",
             "/namespaces/vision-train/reset",
             "/namespaces/vision-train/clear-leader",
             "/namespaces/vision-train/events",
@@ -65,11 +65,11 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces/managed/rotate-ca",
             "/namespaces/managed/join-tokens/usable000000/revoke",
             "/namespaces/managed/revoke-nodes?node=2",
-            "/namespaces/managed/remove-nodes?node=1&node=2&node=4&node=10",
+            "/namespaces/managed/remove-nodes?node=4&node=10",
             "/account",
             "/accounts",
             "/accounts/admin",
-            "/tokens",
+            "/api-tokens",
             MISSING);
 
     /**
@@ -87,7 +87,7 @@ class PageWalkIT extends ChromiumIT {
             "/readyz",
             "/search",
             "/signout",
-            "/tokens/{token}/remove");
+            "/api-tokens/{token}/revoke");
 
     private final List<String> visited = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();

@@ -22,7 +22,7 @@ class ClassCacheIT {
     private boolean usesArchive(String cache) throws Exception {
         assertThat(ShellCommand.lines(
                         dir,
-                        "XDG_CACHE_HOME=$PWD/$1 JAVA_OPTS=-Xlog:class+load:file=loaded::filecount=0 home/bin/rollcall nodes --target \"$2\" --credentials certs/alpha/node-1",
+                        "XDG_CACHE_HOME=$PWD/$1 JAVA_OPTS=-Xlog:class+load:file=loaded::filecount=0 home/bin/rollcall node list --target \"$2\" --credentials certs/alpha/node-1",
                         cache,
                         gateway.target()))
                 .singleElement()
@@ -43,7 +43,7 @@ class ClassCacheIT {
         ShellCommand.lines(dir, "cp -R \"$1\" home; mkdir cache blocked; touch blocked/rollcall", Distribution.tree());
         try (InProcessGateway started = InProcessGateway.start(dir)) {
             gateway = started;
-            ShellCommand.lines(dir, "XDG_CACHE_HOME=$PWD/cache home/bin/rollcall nodes --help");
+            ShellCommand.lines(dir, "XDG_CACHE_HOME=$PWD/cache home/bin/rollcall node list --help");
             await().untilAsserted(
                             () -> assertThat(dir.resolve("cache/rollcall")).isEmptyDirectory());
 

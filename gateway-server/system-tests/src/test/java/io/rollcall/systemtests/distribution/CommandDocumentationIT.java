@@ -82,8 +82,8 @@ class CommandDocumentationIT {
 
     @ParameterizedTest
     @CsvSource({
-        "rollcall reset-b, reset-bootstrap",
-        "rollcall nodes --targ, --target",
+        "rollcall cluster clear-l, clear-leader",
+        "rollcall node list --targ, --target",
         "rollcall-gateway audit ver, verify",
         "rollcall-gateway serve --data-d, --data-dir"
     })

@@ -118,7 +118,7 @@ class DebianPackageIT {
                 """);
         try (GatewayProcess gateway = startUnit(DevCerts.in(dir))) {
             sh("sed -i 's|https://localhost:8443|" + gateway.consoleUrl() + "|' /etc/rollcall/admin.json");
-            assertThat(sh("rollcall namespace create alpha; rollcall token create alpha"))
+            assertThat(sh("rollcall namespace create alpha; rollcall join-token create alpha"))
                     .contains("rollcall1.");
             assertThat(sh("runuser -u rollcall -- rollcall-gateway backup /tmp/backup.zip 2>&1"))
                     .contains("Using the configuration in /etc/rollcall/gateway.yaml");

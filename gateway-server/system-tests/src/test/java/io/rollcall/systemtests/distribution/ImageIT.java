@@ -96,7 +96,7 @@ class ImageIT {
             List<String> client = new ArrayList<>(environment);
             client.add("ROLLCALL_TARGET=" + gateway.target());
             client.add("ROLLCALL_CREDENTIALS=/etc/rollcall/alpha/node-1");
-            assertThat(container.run(USER, client, "rollcall", "nodes")).contains(NodeCalls.address(1));
+            assertThat(container.run(USER, client, "rollcall", "node", "list")).contains(NodeCalls.address(1));
             container.run(
                     USER,
                     environment,

@@ -94,8 +94,8 @@ class LauncherIT {
         assertThat(jvmArguments("""
                         mkdir minimal rollcall
                         for program in cat readlink sed; do ln -s "$(command -v $program)" minimal; done
-                        XDG_CACHE_HOME=$PWD PATH=$PWD/minimal "$1/rollcall" nodes
-                        """)).startsWith(TOOL_OPTIONS).endsWith("nodes");
+                        XDG_CACHE_HOME=$PWD PATH=$PWD/minimal "$1/rollcall" node list
+                        """)).startsWith(TOOL_OPTIONS).endsWith("node", "list");
     }
 
     @Test

@@ -21,7 +21,8 @@ class EnrollmentGuideIT extends HostGuideFixture {
         shell.run(script("five-commands").lines().findFirst().orElseThrow());
         useFreePorts();
         start();
-        shell.run("rollcall namespace create beta; rollcall enroll $(rollcall token create beta) --credentials ~/beta");
+        shell.run(
+                "rollcall namespace create beta; rollcall enroll $(rollcall join-token create beta) --credentials ~/beta");
         MemberNode neighbor = register(shell.home().resolve("beta"));
         nodes.add(neighbor);
         Path node = shell.home().resolve("node");

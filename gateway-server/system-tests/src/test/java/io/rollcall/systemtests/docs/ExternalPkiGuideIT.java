@@ -92,7 +92,7 @@ class ExternalPkiGuideIT extends HostGuideFixture {
         Path credentials = pki.issueNode("alpha", 2);
         try (MemberNode revoked = register(credentials)) {
             pki.revokeNode("alpha", 2);
-            assertThat(run("revoke")).isEqualTo("node 2 removed");
+            assertThat(run("revoke")).endsWith("node/2 evicted");
             awaitRefused(credentials, "the certificate is revoked");
             await("the open connection to close").untilAsserted(() -> assertThatThrownBy(revoked.client()::nodes)
                     .hasMessageContaining("revoked"));

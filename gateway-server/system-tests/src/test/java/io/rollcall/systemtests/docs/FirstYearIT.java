@@ -86,7 +86,7 @@ class FirstYearIT extends HostGuideFixture {
         step("restore", this::restoreOnANewHost);
         renewAt(Duration.ofDays(day).plusHours(14));
         fleet.assertWorking();
-        shell.run("rollcall enroll --timeout 60 --credentials ~/node " + token(""));
+        shell.run("rollcall enroll --timeout 60s --credentials ~/node " + token(""));
 
         assertThat(day).isEqualTo(365);
         // A node can cache the old host's address for as long as its lease lasts.
@@ -252,7 +252,7 @@ class FirstYearIT extends HostGuideFixture {
     }
 
     private String token(String options) throws Exception {
-        return shell.run("rollcall token create alpha " + options)
+        return shell.run("rollcall join-token create alpha " + options)
                 .lines()
                 .filter(line -> line.startsWith("rollcall1."))
                 .findFirst()

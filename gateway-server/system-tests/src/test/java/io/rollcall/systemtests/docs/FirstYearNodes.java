@@ -124,7 +124,7 @@ final class FirstYearNodes implements AutoCloseable {
     void start(String joinToken) throws Exception {
         watch("Java node", java(dir + "/java", "register", joinToken));
         watch("Python node", python(PYTHON_NODE, dir + "/python", "register", joinToken));
-        ChildProcess keep = rollcall("enroll", joinToken, "--keep", "--timeout=60", "--credentials=" + dir + "/keep");
+        ChildProcess keep = rollcall("enroll", joinToken, "--keep", "--timeout=60s", "--credentials=" + dir + "/keep");
         processes.add(keep);
         keep.awaitText("enrolled node/3");
         watch("Java reader", java(dir + "/keep", "register", ""));

@@ -154,6 +154,8 @@ abstract class HostGuideFixture {
         executed.add(block);
         String script = ownBlocks
                 .getOrDefault(block, sharedBlocks.get(block))
+                // The shell has no terminal on which a reader would confirm these commands.
+                .replaceAll("rollcall (node (evict|revoke|remove)|namespace delete) .*", "$0 --yes")
                 .replace("VERSION", Distribution.VERSION)
                 .replace("-DATE", "-" + LocalDate.now())
                 .replace("host: 0.0.0.0", LOCAL_SETTINGS)

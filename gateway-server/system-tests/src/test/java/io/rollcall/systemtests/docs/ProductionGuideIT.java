@@ -45,7 +45,7 @@ class ProductionGuideIT extends HostGuideFixture {
         run("doctor");
         assertThat(run("check")).endsWith("The configuration is valid.");
         shell.run(script("create").replace("alpha", "beta"));
-        MemberNode beta = join(enroll(shell.run("rollcall token create beta"), "beta-1"));
+        MemberNode beta = join(enroll(shell.run("rollcall join-token create beta"), "beta-1"));
         replaceAdminJson();
         revokeNode();
         rotateCas();
@@ -111,7 +111,7 @@ class ProductionGuideIT extends HostGuideFixture {
     }
 
     private void revokeNode() throws Exception {
-        Path credentials = enroll(shell.run("rollcall token create alpha"), "alpha-2");
+        Path credentials = enroll(shell.run("rollcall join-token create alpha"), "alpha-2");
         try (MemberNode revoked = register(credentials)) {
             shell.run(script("revoke").replace("alpha 1", "alpha 2"));
             await("the open connection to close").untilAsserted(() -> assertThatThrownBy(revoked.client()::nodes)
@@ -141,7 +141,7 @@ class ProductionGuideIT extends HostGuideFixture {
                         socket.startHandshake();
                     }
                 });
-        awaitAccepted(enroll(shell.run("rollcall token create beta"), "beta-2"));
+        awaitAccepted(enroll(shell.run("rollcall join-token create beta"), "beta-2"));
     }
 
     private void backUpAndRestoreIntoAnEmptyDirectory() throws Exception {

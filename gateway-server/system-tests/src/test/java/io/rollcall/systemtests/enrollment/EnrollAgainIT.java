@@ -76,7 +76,7 @@ class EnrollAgainIT {
     private String enroll(String... arguments) {
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output, true);
-        Stream<String> command = Stream.of("enroll", "--timeout=60", "--credentials=" + node);
+        Stream<String> command = Stream.of("enroll", "--timeout=60s", "--credentials=" + node);
         return Main.run(out, out, Stream.concat(command, Stream.of(arguments)).toArray(String[]::new)) + " " + output;
     }
 

@@ -86,7 +86,7 @@ class EnrollCommandIT {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--credentials", node.toString()));
         if (all.stream().noneMatch(argument -> argument.startsWith("--timeout"))) {
-            all.addAll(List.of("--timeout", "60"));
+            all.addAll(List.of("--timeout", "60s"));
         }
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output, true);
@@ -121,7 +121,7 @@ class EnrollCommandIT {
         Path first = EnrolledFiles.current(node);
 
         assertThat(run(OK, "enroll", token.format())).startsWith("already enrolled node/1");
-        run(OK, "nodes");
+        run(OK, "node", "list");
         assertThat(run(OK, "doctor"))
                 .contains("ok    enrollment: enrolled as node/1", "next renewal is due in", "ok    renewal:")
                 .doesNotContain("WARN");
@@ -130,7 +130,7 @@ class EnrollCommandIT {
         assertThat(run(OK, "enroll")).startsWith("renewed node/1");
         assertThat(EnrolledFiles.current(node)).isNotEqualTo(first);
         EnrolledFiles.expire(node);
-        run(OK, "nodes");
+        run(OK, "node", "list");
     }
 
     @Test
@@ -147,8 +147,9 @@ class EnrollCommandIT {
     @Test
     void theXdsCredentialsOfABootstrapFile_renewTheDirectory() throws Exception {
         run(OK, "enroll", token.format());
-        JsonNode server =
-                new ObjectMapper().readTree(run(OK, "xds", "bootstrap")).at("/xds_servers/0");
+        JsonNode server = new ObjectMapper()
+                .readTree(run(OK, "xds", "status", "bootstrap"))
+                .at("/xds_servers/0");
         assertThat(server.get("server_uri").asText()).isEqualTo(gateway.target());
         Path issued = EnrolledFiles.current(node);
         EnrolledFiles.expire(node);
@@ -169,7 +170,7 @@ class EnrollCommandIT {
         int port = token.addresses().get(0).port();
         try (Relay relay = new Relay(1);
                 ChildProcess keep = gateway.commandLine(
-                        node, "enroll", at(HostPort.parse(relay.target(), 1)).format(), "--keep", "--timeout=2")) {
+                        node, "enroll", at(HostPort.parse(relay.target(), 1)).format(), "--keep", "--timeout=2s")) {
             awaitEvent(keep, "cannot enroll yet");
             relay.redirect(port);
             awaitEvent(keep, "enrolled node/1");
@@ -199,7 +200,7 @@ class EnrollCommandIT {
     @Tag("long")
     void keep_exitsWithZeroAfterSigterm_whileItWaitsForTheGateway() throws Exception {
         String unreachable = at(new HostPort("localhost", 1)).format();
-        try (ChildProcess keep = gateway.commandLine(node, "enroll", unreachable, "--keep", "--timeout=1")) {
+        try (ChildProcess keep = gateway.commandLine(node, "enroll", unreachable, "--keep", "--timeout=1s")) {
             awaitEvent(keep, "cannot enroll yet");
             assertThat(keep.terminate()).isZero();
         }
@@ -216,7 +217,7 @@ class EnrollCommandIT {
             port.respond(503, "{\"error\":\"wrong_master_key\",\"message\":\"restore the key\"}");
             // A short timeout limits the retries. On a slow machine, it can also elapse before the reply.
             await().untilAsserted(() -> assertThat(
-                            run(REFUSED, "enroll", at(port.address()).format(), "--timeout=1"))
+                            run(REFUSED, "enroll", at(port.address()).format(), "--timeout=1s"))
                     .contains("(wrong_master_key): restore the key"));
         }
     }
@@ -293,7 +294,7 @@ class EnrollCommandIT {
         gateway.clock().stepWallClock(Duration.ofSeconds(seconds));
         try {
             // A short timeout limits the retries. On a slow machine, it can also elapse before the reply.
-            await().untilAsserted(() -> assertThat(run(CREDENTIALS, "enroll", token.format(), "--timeout=1"))
+            await().untilAsserted(() -> assertThat(run(CREDENTIALS, "enroll", token.format(), "--timeout=1s"))
                     .contains(message, "clock")
                     .hasLineCount(1));
             assertThat(EnrolledFiles.names(node)).containsExactly("key.pem");
@@ -331,7 +332,7 @@ class EnrollCommandIT {
     void aServerThatNeverResponds_timesOut() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             String text = at(new HostPort("localhost", silent.getLocalPort())).format();
-            assertThat(run(UNREACHABLE, "enroll", text, "--timeout", "1")).contains("no response in time");
+            assertThat(run(UNREACHABLE, "enroll", text, "--timeout", "1s")).contains("no response in time");
         }
     }
 

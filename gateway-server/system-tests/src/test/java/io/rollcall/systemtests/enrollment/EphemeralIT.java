@@ -192,7 +192,7 @@ class EphemeralIT {
                         "node 1 (leaving) enrolled",
                         "node 1 (leaving) was forgotten automatically",
                         "node 2 (staying) registered",
-                        "node 1 was removed");
+                        "node 1 was deregistered");
     }
 
     @Test
@@ -371,9 +371,9 @@ class EphemeralIT {
     void e6_aMemberWithADisk_refusesAnEphemeralIdentity() throws Exception {
         start();
         AdminCli cli = AdminCli.at(gateway);
-        String create = "token create " + namespace + " --ephemeral ";
+        String create = "join-token create " + namespace + " --ephemeral ";
         String token = cli.ok(create + "--description runners").out().strip();
-        assertThat(cli.ok("token list " + namespace).out()).contains("ephemeral", "runners");
+        assertThat(cli.ok("join-token list " + namespace).out()).contains("ephemeral", "runners");
         assertThat(cli.run(create + "--node-id 1").err()).contains("only nodes with free ids");
         assertThat(cli.run(create + "--description " + "d".repeat(201)).err()).contains("invalid description");
         assertThat(cli.run(create + "--description a\tb").err()).contains("invalid description");

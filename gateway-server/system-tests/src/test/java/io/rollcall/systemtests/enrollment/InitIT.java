@@ -313,7 +313,7 @@ class InitIT {
     private MemberNode join(InProcessGateway issuer, InProcessGateway target) throws IOException {
         await().untilAsserted(
                         () -> assertThat(rollcall(issuer, "namespace", "list")).contains("alpha"));
-        String token = rollcall(issuer, "token", "create", "alpha").strip();
+        String token = rollcall(issuer, "join-token", "create", "alpha").strip();
         Path credentials = dir.resolve("node-" + target.port());
         run("enroll", token, "--credentials", credentials.toString());
         return new MemberNode(List.of(target.target()), credentials);
@@ -340,7 +340,7 @@ class InitIT {
     private HttpResponse<String> listTokens(InProcessGateway gateway) throws Exception {
         return new ConsoleHttp(gateway)
                 .get(
-                        "/api/v1/tokens",
+                        "/api/v1/api-tokens",
                         HttpResponse.BodyHandlers.ofString(),
                         "Authorization",
                         "Bearer " + admin.path("token").asText());
@@ -352,7 +352,7 @@ class InitIT {
         assertThat(listTokens(gateway).body()).contains(name);
         ConsoleHttp console = new ConsoleHttp(gateway);
         console.signIn("admin", gateway.consolePassword());
-        console.submit("/tokens/" + name + "/remove", Map.of());
+        console.submit("/api-tokens/" + name + "/revoke", Map.of());
         assertThat(listTokens(gateway).statusCode()).isEqualTo(401);
     }
 

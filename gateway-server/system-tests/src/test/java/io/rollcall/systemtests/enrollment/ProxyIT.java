@@ -96,7 +96,7 @@ class ProxyIT {
             startProxy("");
             useSystemProperties();
         }
-        run(0, "enroll", token, "--timeout=30");
+        run(0, "enroll", token, "--timeout=30s");
         Path issued = EnrolledFiles.current(node);
         EnrolledFiles.expire(node);
         try (ChildProcess register = ChildProcess.rollcall(List.of(), jvmOptions, environment, "register")) {
@@ -104,7 +104,7 @@ class ProxyIT {
         }
 
         assertThat(EnrolledFiles.current(node)).isNotEqualTo(issued);
-        assertThat(run(0, "doctor", "--timeout=60"))
+        assertThat(run(0, "doctor", "--timeout=60s"))
                 .contains("proxy 127.0.0.1:" + port)
                 .doesNotContain("sesame");
     }
@@ -114,18 +114,18 @@ class ProxyIT {
         startProxy("");
         useSystemProperties();
         Enrollment.in(node, Duration.ofMinutes(1)).enroll(token);
-        run(0, "nodes", "--timeout=60");
+        run(0, "node", "list", "--timeout=60s");
 
-        assertThat(run(4, "nodes", "--timeout=60", "--cacert=" + node.resolve("bundle.pem")))
+        assertThat(run(4, "node", "list", "--timeout=60s", "--cacert=" + node.resolve("bundle.pem")))
                 .contains("does not contain that CA");
 
         EnrolledFiles.reissueWithUnknownCa(node, Instant.now().plusSeconds(3600));
         Path notRenewed = Files.copy(node.resolve("cert.pem"), dir.resolve("cert.pem"));
-        assertThat(run(4, "nodes", "--timeout=60", "--cert=" + notRenewed, "--target=" + gateway.target()))
+        assertThat(run(4, "node", "list", "--timeout=60s", "--cert=" + notRenewed, "--target=" + gateway.target()))
                 .contains("(unknown ca)");
 
         Files.writeString(node.resolve("ca.pem"), Files.readString(node.resolve("bundle.pem")));
-        assertThat(run(4, "enroll", "--timeout=60")).contains("did not issue the certificate");
+        assertThat(run(4, "enroll", "--timeout=60s")).contains("did not issue the certificate");
     }
 
     @Test
@@ -134,10 +134,10 @@ class ProxyIT {
         useSystemProperties();
         Enrollment.in(node, Duration.ofMinutes(1)).enroll(token);
 
-        assertThat(run(3, "nodes", "--timeout=60", "--target=gateway_1.invalid"))
+        assertThat(run(3, "node", "list", "--timeout=60s", "--target=gateway_1.invalid"))
                 .contains("403");
         proxy.awaitText("CONNECT gateway_1.invalid:8090");
-        assertThat(run(6, "doctor", "--timeout=60", "--target=gateway_1.invalid"))
+        assertThat(run(6, "doctor", "--timeout=60s", "--target=gateway_1.invalid"))
                 .contains("ok    DNS", "FAIL  TLS");
     }
 
@@ -157,7 +157,7 @@ class ProxyIT {
         assertThat(run(0, "namespace", "list")).contains("managed-");
 
         environment.put("https_proxy", "http://127.0.0.1:" + port);
-        for (String line : List.of("namespace create shop", "nodes --timeout=60", "enroll --timeout=60")) {
+        for (String line : List.of("namespace create shop", "node list --timeout=60s", "enroll --timeout=60s")) {
             assertThat(run(3, line.split(" "))).contains("proxy 127.0.0.1:" + port, " 407");
         }
         environment.put("https_proxy", "http://ana:wrong@127.0.0.1:" + port);

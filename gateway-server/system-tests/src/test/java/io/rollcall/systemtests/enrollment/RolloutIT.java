@@ -258,7 +258,7 @@ class RolloutIT {
                 List.of(),
                 Map.of(),
                 "enroll",
-                "--timeout=60",
+                "--timeout=60s",
                 "--credentials=" + dir,
                 "--address=" + gateway.enrollAddress())) {
             command.awaitText("renewed node/1");

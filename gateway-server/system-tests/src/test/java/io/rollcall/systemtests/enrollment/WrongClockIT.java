@@ -53,7 +53,7 @@ class WrongClockIT {
         String token = admin.token(admin.newNamespace(), 1).format();
 
         assertWaitsForTheClock(
-                days, "enrolled node/1", "enroll", token, "--keep", "--timeout=3", "--credentials=" + dir);
+                days, "enrolled node/1", "enroll", token, "--keep", "--timeout=3s", "--credentials=" + dir);
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class WrongClockIT {
                 .enroll(admin.token(admin.newNamespace(), 1).format());
         EnrolledFiles.expire(dir);
 
-        assertWaitsForTheClock(days, "node 1 registered", "register", "--timeout=3", "--credentials=" + dir);
+        assertWaitsForTheClock(days, "node 1 registered", "register", "--timeout=3s", "--credentials=" + dir);
     }
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ class WrongClockIT {
                 .enroll(admin.token(admin.newNamespace(), 1).format());
         Path copy = Files.copy(dir.resolve("cert.pem"), dir.resolve("copy.pem"));
         return new String[] {
-            "register", "--timeout=3", "--target=" + gateway.target(), "--credentials=" + dir, "--cert=" + copy
+            "register", "--timeout=3s", "--target=" + gateway.target(), "--credentials=" + dir, "--cert=" + copy
         };
     }
 }

@@ -63,7 +63,7 @@ class ExpiredMembersIT {
                 ClusterMember waiting = client.join(NodeDescription.of("10.0.0.2", 5000), new SessionListener() {});
                 assertWaitsFor(
                         waiting,
-                        "the process that last served as node 1 to reconnect to the gateway \\(\\d s left\\); .*reset-bootstrap \\S+ --force.*");
+                        "the process that last served as node 1 to reconnect to the gateway \\(\\d s left\\); .*cluster reset \\S+ --force.*");
                 assertWaitsFor(
                         waiting,
                         "the process that last served as node 1 .* for as long as 127.0.0.1 accepts connections on port .*");
@@ -90,7 +90,7 @@ class ExpiredMembersIT {
 
             assertWaitsFor(
                     waiting,
-                    "node 1 to bootstrap the cluster \\([1-8]\\d\\d s left\\); .* run 'rollcall node remove \\S+ 1' with admin.json.*");
+                    "node 1 to bootstrap the cluster \\([1-8]\\d\\d s left\\); .* run 'rollcall node evict \\S+ 1' with admin.json.*");
         }
     }
 

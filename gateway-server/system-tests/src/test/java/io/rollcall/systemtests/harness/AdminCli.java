@@ -61,9 +61,14 @@ public record AdminCli(Path adminFile) {
 
     /** @param arguments the arguments, separated by spaces */
     public Result run(String arguments) {
+        return run(arguments, "--admin", adminFile.toString());
+    }
+
+    /** Runs any command. Unlike the arguments, the options may contain spaces. */
+    public static Result run(String arguments, String... options) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        String[] all = Stream.concat(Stream.of(arguments.split(" ")), Stream.of("--admin", adminFile.toString()))
+        String[] all = Stream.concat(Stream.of(arguments.split(" ")), Stream.of(options))
                 .toArray(String[]::new);
         int exitCode = Main.run(new PrintWriter(out), new PrintWriter(err), all);
         return new Result(exitCode, out.toString(), err.toString());
@@ -77,7 +82,11 @@ public record AdminCli(Path adminFile) {
 
     public void assertFails(String arguments, int exitCode, String... message) {
         Result result = run(arguments);
-        assertThat(result.err()).as(arguments).contains(message).hasLineCount(1);
+        assertThat(result.err().lines().dropWhile(line -> line.startsWith("rollcall: warning: ")))
+                .as(arguments)
+                .singleElement()
+                .asString()
+                .contains(message);
         assertThat(result.exitCode()).as(arguments).isEqualTo(exitCode);
         assertThat(result.out()).as(arguments).isEmpty();
     }

@@ -6,6 +6,7 @@ import io.rollcall.server.testing.Checkout;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +130,12 @@ public final class ChildProcess implements AutoCloseable {
 
     public List<String> lines() {
         return lines;
+    }
+
+    /** Writes a line to the standard input of the process. */
+    public void type(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
     }
 
     public long pid() {

@@ -172,15 +172,25 @@ public final class ConsoleHttp {
 
     /** Creates an API token that has the role in all namespaces, and returns its secret. */
     public String addToken(String name, String role) throws IOException, InterruptedException {
-        return secret(submit("/tokens", Map.of("token", name, "days", "1", "role", role, "scope", "all"))
+        return secret(submit("/api-tokens", Map.of("token", name, "lifetime", "1d", "role", role, "scope", "all"))
                 .body());
     }
 
     /** Creates an API token that has the role in one namespace, and returns its secret. */
     public String addToken(String name, String role, String namespace) throws IOException, InterruptedException {
         return secret(submit(
-                        "/tokens",
-                        Map.of("token", name, "days", "1", "role", role, "scope", "named", "namespaces", namespace))
+                        "/api-tokens",
+                        Map.of(
+                                "token",
+                                name,
+                                "lifetime",
+                                "1d",
+                                "role",
+                                role,
+                                "scope",
+                                "named",
+                                "namespaces",
+                                namespace))
                 .body());
     }
 

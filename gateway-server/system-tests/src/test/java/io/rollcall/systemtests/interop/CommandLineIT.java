@@ -152,7 +152,7 @@ class CommandLineIT {
 
     private static String[] withGatewayOptions(Path credentials, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--credentials", credentials.toString(), "--timeout", "60"));
+        all.addAll(List.of("--credentials", credentials.toString(), "--timeout", "60s"));
         if (!all.contains("--target")) {
             all.addAll(List.of("--target", gateway.target()));
         }
@@ -189,7 +189,7 @@ class CommandLineIT {
      * snapshot.
      */
     private static Command watch(Path credentials) {
-        Command watch = command(credentials, "watch", "--json", "--count", "3");
+        Command watch = command(credentials, "node", "watch", "--json", "--count", "3");
         watch.awaitLine("{\"event\":\"snapshot\"");
         return watch;
     }
@@ -219,69 +219,74 @@ class CommandLineIT {
     }
 
     @Test
-    void register_listsTheNodeWithItsOptions_untilItIsRemoved() throws Exception {
+    void register_listsTheNodeWithItsOptions_untilItIsEvicted() throws Exception {
         Path node = node("theta", 1);
         try (Command register =
                 command(node, "register", "--node-id=1", "--ip=10.0.0.1", "--capability=a,b", "--metadata=zone=c")) {
             register.awaitLine("node 1 registered in epoch 1");
-            assertThat(runForOutput(EXIT_OK, node, "nodes")).contains("ineligible", "10.0.0.1:5000", "a,b");
-            assertThat(runForOutput(EXIT_OK, node, "nodes", "--format={metadata.zone}"))
+            assertThat(runForOutput(EXIT_OK, node, "node", "list")).contains("ineligible", "10.0.0.1:5000", "a,b");
+            assertThat(runForOutput(EXIT_OK, node, "node", "list", "--format={metadata.zone}"))
                     .isEqualTo("c");
-            assertThat(runForOutput(EXIT_REFUSED, node, "report-leader", "1")).contains("not leader-eligible");
+            assertThat(runForOutput(EXIT_REFUSED, node, "cluster", "report-leader", "1"))
+                    .contains("not leader-eligible");
 
-            run(EXIT_OK, operator("theta"), "remove", "1");
+            run(EXIT_OK, operator("theta"), "node", "evict", "--yes", "1");
 
-            assertThat(register.awaitExit(EXIT_REFUSED)).contains("this node was removed");
+            assertThat(register.awaitExit(EXIT_REFUSED)).contains("this node was evicted or revoked");
         }
     }
 
     @Test
-    void aNode_joins_becomesLeader_isListed_andIsRemoved() throws Exception {
+    void aNode_joins_becomesLeader_isListed_andIsEvicted() throws Exception {
         Path node1 = node("alpha", 1);
-        assertThat(runForOutput(EXIT_NOT_FOUND, node1, "leader")).isEqualTo("no leader");
-        assertThat(runForOutput(EXIT_USAGE, node1, "report-leader", "1")).contains("node 1 is not registered");
+        assertThat(runForOutput(EXIT_NOT_FOUND, node1, "cluster", "leader")).isEqualTo("no leader");
+        assertThat(runForOutput(EXIT_USAGE, node1, "cluster", "report-leader", "1"))
+                .contains("node 1 is not registered");
         try (Command watch = watch(node("alpha", 2));
                 GatewayClient client = client(node1)) {
             new DiscoveryNode(client)
                     .joinCluster(NODE.capabilities("raft", "gossip", "test").metadata(Map.of("zone", "a")));
-            assertThat(run(EXIT_OK, node1, "nodes"))
+            assertThat(run(EXIT_OK, node1, "node", "list"))
                     .hasSize(2)
                     .last()
                     .asString()
                     .contains("leader", "active", "10.0.0.1:5000", "raft,gossip,test");
-            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--json"))
-                    .contains("\"node\":1", "\"zone\":\"a\"", "\"is_leader\":true");
-            assertThat(runForOutput(EXIT_OK, node1, "xds")).endsWith("10.0.0.1:5000  published");
+            assertThat(runForOutput(EXIT_OK, node1, "node", "list", "--json"))
+                    .contains("\"node_id\":1", "\"zone\":\"a\"", "\"leader\":true");
+            assertThat(runForOutput(EXIT_OK, node1, "xds", "status")).endsWith("10.0.0.1:5000  published");
             assertThat(runForOutput(
                             EXIT_OK,
                             node1,
-                            "nodes",
+                            "node",
+                            "list",
                             "--format",
-                            "{host} n{node} {metadata.zone} {address} {status} $1"))
+                            "{host} n{node_id} {metadata.zone} {address} {status} $1"))
                     .isEqualTo("10.0.0.1 n1 a 10.0.0.1:5000 active $1");
-            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--format", "{metadata.none}"))
+            assertThat(runForOutput(EXIT_OK, node1, "node", "list", "--format", "{metadata.none}"))
                     .isEmpty();
-            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--format", "{node}", "--capability", "raft"))
+            assertThat(runForOutput(EXIT_OK, node1, "node", "list", "--format", "{node_id}", "--capability", "raft"))
                     .isEqualTo("1");
-            assertThat(runForOutput(EXIT_OK, node1, "nodes", "--format", "{node}", "--capability", "disk"))
+            assertThat(runForOutput(EXIT_OK, node1, "node", "list", "--format", "{node_id}", "--capability", "disk"))
                     .isEmpty();
-            assertThat(runForOutput(EXIT_USAGE, node1, "nodes", "--format", "{id}"))
+            assertThat(runForOutput(EXIT_USAGE, node1, "node", "list", "--format", "{id}"))
                     .contains("--format: unknown placeholder {id} (expected: ");
-            assertThat(runForOutput(EXIT_OK, node1, "report-leader", "1", "--term", "3"))
+            assertThat(runForOutput(EXIT_OK, node1, "cluster", "report-leader", "1", "--term", "3"))
                     .startsWith("accepted");
-            assertThat(runForOutput(EXIT_OK, node("alpha", 2), "leader")).isEqualTo("node 1 at 10.0.0.1:5000, term 3");
-            assertThat(runForOutput(EXIT_REFUSED, node1, "report-leader", "1", "--term", "2"))
+            assertThat(runForOutput(EXIT_OK, node("alpha", 2), "cluster", "leader"))
+                    .isEqualTo("node 1 at 10.0.0.1:5000, term 3");
+            assertThat(runForOutput(EXIT_REFUSED, node1, "cluster", "report-leader", "1", "--term", "2"))
                     .startsWith("refused: ");
-            assertThat(runForOutput(EXIT_OK, node1, "stats"))
+            assertThat(runForOutput(EXIT_OK, node1, "status"))
                     .contains("1 (1 active, 0 suspected, 0 failed)", "leader            node 1");
             assertThat(runForOutput(EXIT_PROBLEM_FOUND, node1, "doctor", "--register"))
                     .contains("FAIL  registration: node 1 is running");
 
-            assertThat(runForOutput(EXIT_REFUSED, node("alpha", 2), "remove", "1"))
+            assertThat(runForOutput(EXIT_REFUSED, node("alpha", 2), "node", "evict", "--yes", "1"))
                     .contains("PERMISSION_DENIED");
-            assertThat(runForOutput(EXIT_OK, operator("alpha"), "remove", "1")).isEqualTo("node 1 removed");
-            assertThat(runForOutput(EXIT_NOT_FOUND, operator("alpha"), "remove", "1"))
-                    .isEqualTo("node 1 not found");
+            assertThat(runForOutput(EXIT_OK, operator("alpha"), "node", "evict", "--yes", "1"))
+                    .endsWith("node/1 evicted");
+            assertThat(runForOutput(EXIT_NOT_FOUND, operator("alpha"), "node", "evict", "--yes", "1"))
+                    .contains("node/1 is not registered");
             assertThat(watch.awaitExit(EXIT_OK))
                     .filteredOn(line -> line.startsWith("{\"event\":\"node\""))
                     .hasSize(1);
@@ -291,25 +296,26 @@ class CommandLineIT {
     @Test
     void nodeZero_isDistinctFromNoNode_andAReaderCanOnlyRead() throws Exception {
         Path reader = gateway.certs().namespace("zero").readerDirectory();
-        assertThat(runForOutput(EXIT_OK, reader, "stats", "--json")).contains("\"leader\":null");
+        assertThat(runForOutput(EXIT_OK, reader, "status", "--json")).contains("\"leader\":null");
         assertThat(runForOutput(EXIT_USAGE, reader, "register")).contains("reader/monitor is not a node");
 
         try (GatewayClient client = client(node("zero", 0))) {
             new DiscoveryNode(client).joinCluster(NODE);
-            assertThat(runForOutput(EXIT_OK, node("zero", 0), "report-leader", "0", "--term", "1"))
+            assertThat(runForOutput(EXIT_OK, node("zero", 0), "cluster", "report-leader", "0", "--term", "1"))
                     .isEqualTo("accepted; current leader: node 0, term 1");
             assertThat(runForOutput(EXIT_OK, reader, "doctor")).contains("node 0 is the leader");
-            assertThat(runForOutput(EXIT_REFUSED, reader, "remove", "0")).contains("PERMISSION_DENIED");
+            assertThat(runForOutput(EXIT_REFUSED, reader, "node", "evict", "--yes", "0"))
+                    .contains("PERMISSION_DENIED");
 
-            try (Command watch = command(reader, "watch", "--json", "--count", "2")) {
+            try (Command watch = command(reader, "node", "watch", "--json", "--count", "2")) {
                 watch.awaitLine("{\"event\":\"snapshot\"");
-                assertThat(runForOutput(EXIT_OK, operator("zero"), "remove", "0"))
-                        .isEqualTo("node 0 removed");
+                assertThat(runForOutput(EXIT_OK, operator("zero"), "node", "evict", "--yes", "0"))
+                        .endsWith("node/0 evicted");
                 assertThat(watch.awaitExit(EXIT_OK))
                         .contains(
-                                "{\"event\":\"leader\",\"leader\":0,\"term\":1}",
-                                "{\"event\":\"removed\",\"node\":0}",
-                                "{\"event\":\"leader\",\"leader\":null,\"term\":1}");
+                                "{\"event\":\"leader\",\"leader_id\":0,\"term\":1,\"conflict\":null}",
+                                "{\"event\":\"removed\",\"node_id\":0}",
+                                "{\"event\":\"leader\",\"leader_id\":null,\"term\":1,\"conflict\":null}");
             }
         }
     }
@@ -318,15 +324,15 @@ class CommandLineIT {
     @Tag("long")
     void anInterruptedRegister_deregistersTheNode() throws Exception {
         try (ChildProcess register = gateway.commandLine(
-                node("beta", 1), "register", "--json", "--timeout", "60", "--ip", "node-1.example")) {
-            register.awaitLine("{\"event\":\"registered\",\"node\":1,");
-            assertThat(run(EXIT_OK, node("beta", 2), "nodes")).hasSize(2);
-            assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds"))
+                node("beta", 1), "register", "--json", "--timeout", "60s", "--ip", "node-1.example")) {
+            register.awaitLine("{\"event\":\"registered\",\"node_id\":1,");
+            assertThat(run(EXIT_OK, node("beta", 2), "node", "list")).hasSize(2);
+            assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds", "status"))
                     .endsWith("excluded: registered without an IP address");
-            assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds", "--json"))
+            assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds", "status", "--json"))
                     .contains("\"exclusion_reason\":\"registered without an IP address\"");
             assertThat(register.terminate()).isZero();
-            assertThat(run(EXIT_OK, node("beta", 2), "nodes"))
+            assertThat(run(EXIT_OK, node("beta", 2), "node", "list"))
                     .as("the node table contains only its header")
                     .hasSize(1);
         }
@@ -335,9 +341,9 @@ class CommandLineIT {
     @ParameterizedTest
     @Tag("long")
     @CsvSource({
-        "watch, nodes at revision",
+        "node watch, nodes at revision",
         "xds relay --listen=0, listening",
-        "register --timeout=1 --target=localhost:1, retrying",
+        "register --timeout=1s --target=localhost:1, retrying",
         "register --target=nowhere.invalid, retrying"
     })
     void aLongRunningCommand_exitsWithZeroAfterSigterm(String line, String started) throws Exception {
@@ -353,6 +359,7 @@ class CommandLineIT {
         try (Relay relay = new Relay(1);
                 Command watch = command(
                         node("alpha", 4),
+                        "node",
                         "watch",
                         "--json",
                         "--count=1",
@@ -367,13 +374,21 @@ class CommandLineIT {
     }
 
     @Test
-    void resetBootstrap_isAllowedOnlyForOperators() throws Exception {
-        assertThat(runForOutput(EXIT_REFUSED, node("delta", 1), "reset-bootstrap", "--reason", "a test"))
+    void reset_isAllowedOnlyForOperators() throws Exception {
+        assertThat(runForOutput(EXIT_REFUSED, node("delta", 1), "cluster", "reset", "--yes", "--reason", "a test"))
                 .contains("PERMISSION_DENIED");
-        assertThat(runForOutput(EXIT_USAGE, operator("delta"), "reset-bootstrap"))
+        assertThat(runForOutput(EXIT_USAGE, operator("delta"), "cluster", "reset", "--yes"))
                 .contains("--reason");
         assertThat(runForOutput(
-                        EXIT_OK, operator("delta"), "reset-bootstrap", "--reason", "a test", "--force", "--json"))
+                        EXIT_OK,
+                        operator("delta"),
+                        "cluster",
+                        "reset",
+                        "--yes",
+                        "--reason",
+                        "a test",
+                        "--force",
+                        "--json"))
                 .contains("\"epoch\":");
     }
 
@@ -381,17 +396,17 @@ class CommandLineIT {
     void doctor_reportsNoProblems_forAHealthySetup() throws Exception {
         assertThat(runForOutput(EXIT_OK, node("gamma", 1), "doctor", "--register"))
                 .contains("as a test, node 1 was registered");
-        assertThat(runForOutput(EXIT_OK, node("gamma", 1), "stats", "--json")).contains("\"bootstrapped\":false");
+        assertThat(runForOutput(EXIT_OK, node("gamma", 1), "status", "--json")).contains("\"bootstrap\":\"open\"");
         try (GatewayClient client = client(node("gamma", 2))) {
             new DiscoveryNode(client).joinCluster(NODE);
-            assertThat(runForOutput(EXIT_OK, node("gamma", 2), "report-leader", "2", "--term", "1"))
+            assertThat(runForOutput(EXIT_OK, node("gamma", 2), "cluster", "report-leader", "2", "--term", "1"))
                     .startsWith("accepted");
-            assertThat(runForOutput(EXIT_REFUSED, operator("gamma"), "reset-bootstrap", "--reason", "a test"))
+            assertThat(runForOutput(EXIT_REFUSED, operator("gamma"), "cluster", "reset", "--yes", "--reason", "a test"))
                     .endsWith("1 node is still running. Stop it, or pass --force.");
             List<String> steps = run(EXIT_OK, node("gamma", 1), "doctor", "--register");
             assertThat(steps).hasSize(9).allSatisfy(step -> assertThat(step).startsWith("ok    "));
             assertThat(steps).last().asString().contains("node 1 was registered in epoch");
-            assertThat(run(EXIT_OK, node("gamma", 2), "nodes"))
+            assertThat(run(EXIT_OK, node("gamma", 2), "node", "list"))
                     .as("the node table contains only its header and the bootstrap node")
                     .hasSize(2);
         }
@@ -405,14 +420,15 @@ class CommandLineIT {
                 copyOf(unrelatedCerts.dir().resolve("alpha/node-4"), testDir.resolve("untrusted-client"));
         Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), untrustedClient.resolve("ca.pem"));
         String refused = "gateway " + gateway.target() + " refuses " + untrustedClient.resolve("cert.pem");
-        assertThat(runForOutput(EXIT_CREDENTIALS, untrustedClient, "nodes")).contains(refused);
+        assertThat(runForOutput(EXIT_CREDENTIALS, untrustedClient, "node", "list"))
+                .contains(refused);
         assertThat(runForOutput(EXIT_PROBLEM_FOUND, untrustedClient, "doctor")).contains("FAIL  TLS: " + refused);
 
         Path wrongCa = copyOf(node("alpha", 4), testDir.resolve("wrong-ca"));
         Path ca = wrongCa.resolve("ca.pem");
         Files.copy(unrelatedCerts.dir().resolve("gateway/ca.pem"), ca);
         String untrusted = ca + " does not contain that CA";
-        assertThat(runForOutput(EXIT_CREDENTIALS, wrongCa, "nodes"))
+        assertThat(runForOutput(EXIT_CREDENTIALS, wrongCa, "node", "list"))
                 .contains(
                         "gateway " + gateway.target() + " is not trusted: it presented a certificate issued by CA '",
                         untrusted);
@@ -423,31 +439,40 @@ class CommandLineIT {
         Files.delete(mixed.resolve("token.jwt"));
         Files.copy(node("alpha", 5).resolve("token.jwt"), mixed.resolve("token.jwt"));
         String tokenMismatch = mixed.resolve("token.jwt") + " is bound to another certificate";
-        assertThat(runForOutput(EXIT_CREDENTIALS, mixed, "nodes")).contains(tokenMismatch);
+        assertThat(runForOutput(EXIT_CREDENTIALS, mixed, "node", "list")).contains(tokenMismatch);
         assertThat(runForOutput(EXIT_PROBLEM_FOUND, mixed, "doctor")).contains("FAIL  files: " + tokenMismatch);
         Files.delete(mixed.resolve("key.pem"));
-        assertThat(runForOutput(EXIT_CREDENTIALS, mixed, "nodes"))
+        assertThat(runForOutput(EXIT_CREDENTIALS, mixed, "node", "list"))
                 .contains(mixed.resolve("key.pem").toString());
         assertThat(runForOutput(EXIT_PROBLEM_FOUND, mixed, "doctor"))
                 .contains("FAIL  files: ", mixed.resolve("key.pem").toString());
 
         Path valid = node("alpha", 4);
-        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "nodes", "--target", "127.0.0.1:1"))
+        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "node", "list", "--target", "127.0.0.1:1"))
                 .contains("gateway 127.0.0.1:1: ", "refused");
         assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", "127.0.0.1:1"))
                 .contains("FAIL  connection: 127.0.0.1:1");
-        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "nodes", "--target", "nowhere.invalid"))
+        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "node", "list", "--target", "nowhere.invalid"))
                 .contains("nowhere.invalid");
         assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", "nowhere.invalid"))
                 .contains("FAIL  DNS: nowhere.invalid");
-        assertThat(runForOutput(EXIT_USAGE, valid, "nodes", "--tarbet", "x")).contains("--tarbet", "--help");
+        assertThat(runForOutput(EXIT_USAGE, valid, "node", "list", "--tarbet", "x"))
+                .contains("--tarbet", "--help");
         assertThat(runForOutput(EXIT_USAGE, valid, "register", "--node-id", "5"))
                 .contains("--node-id is 5, but", "belongs to node 4");
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"stats", "watch", "register", "doctor", "xds relay --listen 0", "xds bootstrap", "nodes --help"})
+            strings = {
+                "status",
+                "node watch",
+                "register",
+                "doctor",
+                "xds relay --listen 0",
+                "xds bootstrap",
+                "node list --help"
+            })
     void aCommand_whoseOutputCannotBeWritten_stopsAndFails(String line) throws Exception {
         PrintWriter closed = new PrintWriter(new StringWriter());
         closed.close();
@@ -494,31 +519,44 @@ class CommandLineIT {
     void longLines_areComplete_andWatchEventsHaveTheSameFactsInJson() throws Exception {
         Path node = node("epsilon", 1);
         String capabilities = "a".repeat(60) + "," + "b".repeat(60);
-        try (Command watch = command(node, "watch", "--json")) {
+        try (Command watch = command(node, "node", "watch", "--json")) {
             watch.awaitLine("{\"event\":\"snapshot\",\"revision\":");
             try (GatewayClient client = client(node)) {
                 new DiscoveryNode(client).joinCluster(NODE.capabilities(capabilities.split(",")));
-                run(EXIT_OK, node, "report-leader", "1", "--term", "3");
+                run(EXIT_OK, node, "cluster", "report-leader", "1", "--term", "3");
 
-                assertThat(runForOutput(EXIT_OK, node, "nodes")).endsWith(capabilities);
-                assertThat(runForOutput(EXIT_OK, node, "watch", "--count", "0")).contains(capabilities);
-                String leader = "{\"event\":\"leader\",\"leader\":1,\"term\":3}";
-                assertThat(run(EXIT_OK, node, "watch", "--count", "0", "--json"))
+                assertThat(runForOutput(EXIT_OK, node, "node", "list")).endsWith(capabilities);
+                assertThat(runForOutput(EXIT_OK, node, "node", "watch", "--count", "0"))
+                        .contains(capabilities);
+                String leader = "{\"event\":\"leader\",\"leader_id\":1,\"term\":3,\"conflict\":null}";
+                assertThat(run(EXIT_OK, node, "node", "watch", "--count", "0", "--json"))
                         .contains(leader);
                 watch.awaitLine(leader);
-                watch.awaitLine("{\"event\":\"bootstrap\",\"epoch\":1,\"node\":1,\"confirmed\":true}");
+                watch.awaitLine("{\"event\":\"bootstrap\",\"epoch\":1,\"node_id\":1,\"bootstrap\":\"confirmed\"}");
             }
         }
     }
 
     @Test
     void errors_areJson_ifJsonWasRequested() throws Exception {
-        assertThat(runForOutput(EXIT_REFUSED, node("alpha", 4), "remove", "5", "--json"))
+        assertThat(runForOutput(
+                                EXIT_REFUSED,
+                                node("alpha", 4),
+                                "cluster",
+                                "reset",
+                                "--reason=x",
+                                "--force",
+                                "--yes",
+                                "--json")
+                        .lines())
+                .last()
+                .asString()
                 .startsWith("{\"error\":\"gateway ")
                 .endsWith("\"exit_code\":1,\"code\":\"PERMISSION_DENIED\",\"reason\":\"NOT_PERMITTED\"}");
-        assertThat(runForOutput(EXIT_USAGE, node("alpha", 4), "nodes", "--timeout=x", "--json"))
+        assertThat(runForOutput(EXIT_USAGE, node("alpha", 4), "node", "list", "--timeout=x", "--json"))
                 .matches("\\{\"error\":\".*--timeout.*\",\"exit_code\":2,\"reason\":\"invalid_arguments\"}");
-        assertThat(runForOutput(EXIT_CREDENTIALS, dir, "nodes", "--json")).startsWith("{\"error\":\"cannot read ");
+        assertThat(runForOutput(EXIT_CREDENTIALS, dir, "node", "list", "--json"))
+                .startsWith("{\"error\":\"cannot read ");
     }
 
     @Test
@@ -527,8 +565,9 @@ class CommandLineIT {
         try (Command register = command(node("zeta", 1), "register")) {
             register.awaitLine("staying registered");
 
-            assertThat(runForOutput(EXIT_REFUSED, operator("zeta"), "reset-bootstrap", "--reason", "@" + file))
-                    .contains("NODES_RUNNING");
+            assertThat(runForOutput(
+                            EXIT_REFUSED, operator("zeta"), "cluster", "reset", "--yes", "--reason", "@" + file))
+                    .contains("1 node is still running");
         }
     }
 
@@ -536,7 +575,7 @@ class CommandLineIT {
     void credentialFiles_canBeNamedIndividually(@TempDir Path testDir) throws Exception {
         Path node = node("alpha", 4);
         String ca = gateway.certs().dir().resolve("gateway/ca.pem").toString();
-        List<String> arguments = new ArrayList<>(List.of("doctor", "--target", gateway.target(), "--timeout", "60"));
+        List<String> arguments = new ArrayList<>(List.of("doctor", "--target", gateway.target(), "--timeout", "60s"));
         for (Map.Entry<String, String> option : Map.of(
                         "--cert", "cert.pem", "--key", "key.pem", "--token-file", "token.jwt")
                 .entrySet()) {
@@ -595,11 +634,11 @@ class CommandLineIT {
         try (FakeGateway untrusted = serve(server)) {
             Path node = node("alpha", 4);
             String target = untrusted.target();
-            assertThat(runForOutput(EXIT_CREDENTIALS, node, "nodes", "--target", target))
+            assertThat(runForOutput(EXIT_CREDENTIALS, node, "node", "list", "--target", target))
                     .contains(" x?[1m???ok    y'");
             assertThat(runForOutput(EXIT_PROBLEM_FOUND, node, "doctor", "--target", target))
                     .contains(" x?[1m???ok    y'");
-            assertThat(runForOutput(EXIT_CREDENTIALS, node, "nodes", "--target", target, "--json"))
+            assertThat(runForOutput(EXIT_CREDENTIALS, node, "node", "list", "--target", target, "--json"))
                     .contains(" x\\u001B[1m\\u009B\\u202E\\nok    y'");
         }
     }
@@ -640,14 +679,15 @@ class CommandLineIT {
 
     @Test
     void help_listsTheExitCodes_andVersionPrintsTheJarVersion() throws Exception {
-        assertThat(runOffline("--help")).contains("the gateway refused the call", "reset-bootstrap", "doctor");
+        assertThat(runOffline("--help")).contains("the gateway refused the call", "cluster", "doctor");
         assertThat(runAsProcess(EXIT_OK, "--version")).matches("rollcall [0-9]+\\.[0-9]+\\..*");
         assertThat(runForOutput(EXIT_OK, dir, "doctor", "--help")).contains("6", "doctor found a problem");
     }
 
     @Test
     void theProcess_exitsWithTheCodeOfItsCommand() throws Exception {
-        assertThat(runAsProcess(EXIT_USAGE, "leader", "--tarbet", "x")).contains("--tarbet");
+        assertThat(runAsProcess(EXIT_USAGE, "cluster", "leader", "--tarbet", "x"))
+                .contains("--tarbet");
     }
 
     @Test
@@ -656,11 +696,11 @@ class CommandLineIT {
         Process bash = new ProcessBuilder(
                         "bash",
                         "-c",
-                        "source " + script + "; COMP_WORDS=(scripts/rollcall re); COMP_CWORD=1; _complete_rollcall;"
+                        "source " + script + "; COMP_WORDS=(scripts/rollcall r); COMP_CWORD=1; _complete_rollcall;"
                                 + " echo ${COMPREPLY[@]}")
                 .redirectErrorStream(true)
                 .start();
         assertThat(new String(bash.getInputStream().readAllBytes()).split("\\s+"))
-                .containsExactlyInAnyOrder("register", "remove", "reset-bootstrap", "report-leader");
+                .containsExactlyInAnyOrder("register", "run");
     }
 }

@@ -78,8 +78,8 @@ class ExternalProjectIT {
                 "-Daether.offline.protocols=file");
 
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("gateway"));
-                ChildProcess watch =
-                        gateway.commandLine(gateway.certs().namespace("alpha").nodeDirectory(2), "watch", "--json")) {
+                ChildProcess watch = gateway.commandLine(
+                        gateway.certs().namespace("alpha").nodeDirectory(2), "node", "watch", "--json")) {
             watch.awaitLine("{\"event\":\"snapshot\"");
             try (ChildProcess node = ChildProcess.java(
                     classPath,
@@ -88,10 +88,11 @@ class ExternalProjectIT {
                             gateway.target(),
                             gateway.certs().namespace("alpha").nodeDirectory(1).toString()))) {
                 node.awaitLine("node 1 is ready");
-                watch.awaitLine("{\"event\":\"node\",\"node\":{\"node\":1,\"status\":\"active\"");
+                watch.awaitLine(
+                        "{\"event\":\"node\",\"node\":{\"identity\":\"node/1\",\"node_id\":1,\"status\":\"active\"");
                 node.terminate();
             }
-            watch.awaitLine("{\"event\":\"removed\",\"node\":1");
+            watch.awaitLine("{\"event\":\"removed\",\"node_id\":1");
         }
     }
 }

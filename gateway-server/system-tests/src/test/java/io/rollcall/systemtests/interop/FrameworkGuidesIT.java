@@ -119,10 +119,11 @@ class FrameworkGuidesIT {
             second.awaitLine("members: 2");
 
             // The framework's own discovery, such as multicast, could also have formed the cluster.
-            try (ChildProcess nodes =
-                    gateway.commandLine(gateway.certs().namespace("alpha").operatorDirectory(), "nodes", "--json")) {
+            try (ChildProcess nodes = gateway.commandLine(
+                    gateway.certs().namespace("alpha").operatorDirectory(), "node", "list", "--json")) {
                 assertThat(nodes.exitCode()).isZero();
-                assertThat(String.join("", nodes.lines())).contains("\"node\":1", "\"node\":2", '"' + framework + '"');
+                assertThat(String.join("", nodes.lines()))
+                        .contains("\"node_id\":1", "\"node_id\":2", '"' + framework + '"');
             }
         }
     }

@@ -199,15 +199,16 @@ class RunCommandIT {
         console.signIn("admin", gateway.consolePassword());
         await().untilAsserted(() -> assertThat(console.page("/namespaces/alpha"))
                 .contains("waiting for node 2 to return")
-                .doesNotContain("reset-bootstrap"));
+                .doesNotContain("cluster reset"));
         StringWriter nodes = new StringWriter();
         Main.run(
                 new PrintWriter(nodes),
                 new PrintWriter(nodes),
-                "nodes",
+                "node",
+                "list",
                 "--target=" + gateway.target(),
                 "--credentials=" + gateway.certs().dir().resolve("alpha/operator-admin"));
-        assertThat(nodes.toString()).contains("waiting for node 2 to return").doesNotContain("reset-bootstrap");
+        assertThat(nodes.toString()).contains("waiting for node 2 to return").doesNotContain("cluster reset");
 
         recovering(2, 8).awaitLog("in the role recover");
         one.awaitLog("in the role join");
@@ -290,7 +291,7 @@ class RunCommandIT {
         await().until(() -> operator.leader().term() == 4);
 
         operator.remove(2);
-        two.assertExits(1, "removed or revoked");
+        two.assertExits(1, "evicted or revoked");
         operator.resetBootstrap("a test", true);
         one.assertExits(1, "the namespace was reset");
         assertThat(List.of(one.server(), two.server())).allMatch(Optional::isEmpty);

@@ -114,7 +114,7 @@ final class ChangeDescriber {
             case "active" -> method.equals("RegisterNode") ? registration(fields) : "became active again";
             case "suspected" -> "was suspected (missed heartbeats)";
             case "failed" -> "failed (lease expired)";
-            case "removed" -> method.equals("RemoveNode") ? "was removed" : "was dropped from the node list";
+            case "removed" -> method.equals("RemoveNode") ? "was deregistered" : "was dropped from the node list";
             default -> "became " + status;
         };
     }

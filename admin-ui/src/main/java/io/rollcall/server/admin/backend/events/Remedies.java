@@ -67,9 +67,9 @@ public final class Remedies {
                 "a node may act only on itself, and a reader may only read; use operator credentials to manage other nodes";
             case BAD_FIELD, BAD_MESSAGE -> "correct the request field that the error message names";
             case SESSION_ENDED -> "register the node again with a new incarnation";
-            case NODES_RUNNING -> "stop the nodes before resetting the bootstrap state, or force the reset";
-            case EPOCH_MISMATCH -> "the namespace's bootstrap state was already reset; check the current epoch";
-            case TOO_MANY_NODES -> "remove unused nodes, or raise quota-nodes";
+            case NODES_RUNNING -> "stop the nodes before you remove them or reset their cluster";
+            case EPOCH_MISMATCH -> "the cluster was already reset; check the current epoch";
+            case TOO_MANY_NODES -> "stop or evict unused nodes, or raise quota-nodes";
             case EPOCH_ENDED ->
                 "a node that was never ready starts over automatically; restart any other node, and if it has a disk,"
                         + " first make sure that the new epoch is intended and delete the node's storage";

@@ -150,7 +150,7 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     @Test
     void theFailureOfARecordedAction_isNeverSuppressed() throws Exception {
         for (int action = 0; action < 50; action++) {
-            audit.actionRefused("anna", ADDRESS, new UserAction("reset-bootstrap", ""), RefusalReason.FAILED);
+            audit.actionRefused("anna", ADDRESS, new UserAction("reset-cluster", ""), RefusalReason.FAILED);
         }
         log.flush();
         assertThat(lines()).hasSize(50);

@@ -139,7 +139,7 @@ final class InitCommand extends Subcommand {
                 Next, start the gateway, and create a namespace and a join token:
                   %s
                   rollcall namespace create alpha%s
-                  rollcall token create alpha%s
+                  rollcall join-token create alpha%s
                 Then, on the node:
                   rollcall enroll JOIN-TOKEN --credentials DIR
                 """, start, admin, admin);

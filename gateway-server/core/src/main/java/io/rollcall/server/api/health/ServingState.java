@@ -54,7 +54,7 @@ public final class ServingState implements Watchdog.Listener {
                     Subject.of(AlarmType.JVM_OPTIONS),
                     "the JVM was started without -XX:+" + EXIT_ON_OOM_FLAG,
                     "the gateway may not exit promptly when it runs out of memory",
-                    "start the gateway with rollcall-gateway serve, or add this JVM option");
+                    "start the gateway with 'rollcall-gateway serve', or add this JVM option");
         }
     }
 

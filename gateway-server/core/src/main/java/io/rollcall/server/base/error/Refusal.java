@@ -39,7 +39,7 @@ public enum Refusal {
     BAD_MESSAGE(Code.INVALID_ARGUMENT),
     /** The session has ended. Register with a new incarnation, unless another process has replaced the session. */
     SESSION_ENDED(Code.FAILED_PRECONDITION),
-    /** A reset was requested while nodes are running. Stop them, or force the reset. */
+    /** A reset or a removal was requested while nodes are running. Stop them first. */
     NODES_RUNNING(Code.FAILED_PRECONDITION),
     /** A reset did not name the current epoch. Check whether it is still needed. */
     EPOCH_MISMATCH(Code.FAILED_PRECONDITION),

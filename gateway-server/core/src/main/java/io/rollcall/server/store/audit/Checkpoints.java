@@ -154,7 +154,7 @@ final class Checkpoints {
                 Subject.of(AlarmType.AUDIT_BROKEN),
                 "the audit log was modified or corrupted: " + problem,
                 "missing records cannot be recovered; audit logging continues, and the damage is recorded in the log",
-                "run rollcall-gateway audit verify to find the first invalid record, and find out what modified the log; then"
+                "run 'rollcall-gateway audit verify' to find the first invalid record, and find out what modified the log; then"
                         + " restart the gateway to clear this alarm");
     }
 }

@@ -73,7 +73,7 @@ public final class EtcdRegistry {
                     .build());
         } catch (EtcdException e) {
             throw new UnfinishedException(
-                    "adoption", e, "Run rollcall-gateway adopt-restore again before you start a gateway");
+                    "adoption", e, "Run 'rollcall-gateway adopt-restore' again before you start a gateway");
         }
         if (!response.getSucceeded()) {
             throw noRegistry();

@@ -8,6 +8,6 @@ final class RolledBackException extends IOException {
 
     RolledBackException(String evidence) {
         super("etcd was rolled back (" + evidence + "); if etcd was restored intentionally, stop all gateways, run"
-                + " rollcall-gateway adopt-restore once, and start the gateways again");
+                + " 'rollcall-gateway adopt-restore' once, and start the gateways again");
     }
 }

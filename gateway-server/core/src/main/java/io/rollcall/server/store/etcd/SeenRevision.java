@@ -71,7 +71,7 @@ public final class SeenRevision {
             throw new IOException(
                     file + " is damaged (" + e.getMessage()
                             + "); delete the file and restart the gateway. If etcd was restored from a snapshot,"
-                            + " run rollcall-gateway adopt-restore before you restart the gateway",
+                            + " run 'rollcall-gateway adopt-restore' before you restart the gateway",
                     e);
         }
     }
@@ -111,7 +111,7 @@ public final class SeenRevision {
                     "etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
                             + "; copy that registry to etcd with 'rollcall-gateway backup --data-dir "
                             + file.getParent()
-                            + "' and 'rollcall-gateway restore'. To start with an empty registry, move the file to another directory");
+                            + " FILE' and 'rollcall-gateway restore'. To start with an empty registry, move the file to another directory");
         }
     }
 

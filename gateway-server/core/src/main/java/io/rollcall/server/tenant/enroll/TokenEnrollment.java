@@ -54,7 +54,7 @@ final class TokenEnrollment {
     /** The same refusal covers all causes, so that a client without a token cannot find out which namespaces exist. */
     static EnrollmentRefusedException unknownToken() {
         return Reason.JOIN_TOKEN_UNKNOWN.because("the gateway has no such join token: it was copied incorrectly, it"
-                + " expired more than a week ago, or its namespace was deleted; create a new one with 'rollcall token"
+                + " expired more than a week ago, or its namespace was deleted; create a new one with 'rollcall join-token"
                 + " create'");
     }
 
@@ -177,7 +177,7 @@ final class TokenEnrollment {
 
     private void requireUsable(JoinTokenRecord token, Attempt attempt) throws IOException, EnrollmentRefusedException {
         String name = "join token " + token.id();
-        String remedy = "; create a new one with 'rollcall token create "
+        String remedy = "; create a new one with 'rollcall join-token create "
                 + token.namespace().name() + "'";
         switch (token.state(clock.instant())) {
             case USABLE -> {}

@@ -12,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The gateway's xDS server excludes some nodes from the list that it publishes. Checks that {@code rollcall xds}
+ * The gateway's xDS server excludes some nodes from the list that it publishes. Checks that {@code rollcall xds status}
  * reports the same nodes as excluded, for the same reasons.
  */
-class XdsCommandTest {
+class XdsStatusCommandTest {
     private static Node node(int id, String host, NodeStatus status) {
         return new Node(
                 id, host, 5000, List.of(), Map.of(), status, Instant.EPOCH, Instant.EPOCH, 1, 1, false, false, true);
@@ -31,7 +31,7 @@ class XdsCommandTest {
         Node duplicate = node(2, "10.0.0.1", NodeStatus.ACTIVE);
         Node named = node(3, "node-3.example", NodeStatus.ACTIVE);
         Node other = node(4, "fd00::4", NodeStatus.SUSPECTED);
-        assertThat(XdsCommand.findExcluded(List.of(suspected, duplicate, named, other)))
+        assertThat(XdsStatusCommand.findExcluded(List.of(suspected, duplicate, named, other)))
                 .containsOnly(
                         Map.entry(suspected, "has the same address as node 2"),
                         Map.entry(named, "registered without an IP address"));
@@ -55,7 +55,7 @@ class XdsCommandTest {
                 !joining,
                 true);
 
-        assertThat(XdsCommand.findExcluded(List.of(notReady, node(2, "10.0.0.1", NodeStatus.ACTIVE))))
+        assertThat(XdsStatusCommand.findExcluded(List.of(notReady, node(2, "10.0.0.1", NodeStatus.ACTIVE))))
                 .containsOnly(Map.entry(notReady, "not ready"));
     }
 }

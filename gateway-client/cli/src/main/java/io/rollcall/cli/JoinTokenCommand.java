@@ -9,19 +9,20 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The subcommands of {@code rollcall token}. */
+/** The subcommands of {@code rollcall join-token}. */
 @Command(
-        name = "token",
+        name = "join-token",
         synopsisSubcommandLabel = "COMMAND",
         description = "Manages join tokens, with which nodes enroll.",
-        subcommands = {TokenCommand.Create.class, TokenCommand.ListAll.class, TokenCommand.Revoke.class},
-        footer = "  rollcall token create alpha")
-final class TokenCommand {
+        subcommands = {JoinTokenCommand.Create.class, JoinTokenCommand.ListAll.class, JoinTokenCommand.Revoke.class},
+        footer = "  rollcall join-token create alpha")
+final class JoinTokenCommand {
 
-    private TokenCommand() {}
+    private JoinTokenCommand() {}
 
     @Command(
             name = "create",
@@ -31,9 +32,9 @@ final class TokenCommand {
                         + " already enrolled replaces that identity's key, as after a reinstallation."
             },
             footer = {
-                "  rollcall token create alpha",
-                "  rollcall token create alpha --uses 20 --lifetime 1d",
-                "  rollcall token create alpha --reader prometheus"
+                "  rollcall join-token create alpha",
+                "  rollcall join-token create alpha --uses 20 --lifetime 1d",
+                "  rollcall join-token create alpha --reader prometheus"
             })
     static final class Create extends NamespacedCommand {
         @Option(
@@ -61,7 +62,7 @@ final class TokenCommand {
         @Option(
                 names = "--operator",
                 paramLabel = "NAME",
-                description = "Enrolls an operator, who can also remove nodes and reset the bootstrap.")
+                description = "Enrolls an operator, who can also evict nodes and reset the cluster.")
         private @Nullable String operator;
 
         @Option(
@@ -121,7 +122,7 @@ final class TokenCommand {
     @Command(
             name = "list",
             description = "Lists a namespace's join tokens without their secrets, newest first.",
-            footer = "  rollcall token list alpha")
+            footer = "  rollcall join-token list alpha")
     static final class ListAll extends NamespacedCommand {
         @Override
         void run(AdminClient api) {
@@ -143,7 +144,7 @@ final class TokenCommand {
     @Command(
             name = "revoke",
             description = "Revokes a join token. The nodes that it has enrolled are not affected.",
-            footer = "  rollcall token revoke alpha ID --reason 'posted in a chat'")
+            footer = "  rollcall join-token revoke alpha ID --reason 'posted in a chat'")
     static final class Revoke extends NamespacedCommand {
         /** A whole token is longer than this, because it contains the hash of a CA. */
         private static final int MAX_ID_LENGTH = 40;
@@ -153,6 +154,9 @@ final class TokenCommand {
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
         private String reason = DEFAULT_REASON;
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
 
         @Override
         void run(AdminClient api) {
@@ -164,7 +168,14 @@ final class TokenCommand {
                                     () -> new IllegalArgumentException(
                                             "the join token for pods has no secret to revoke; change the namespace's Kubernetes rule instead"))
                             .id();
-            api.send("POST", path("join-tokens", id, "revoke"), Map.of("reason", reason));
+            String path = path("join-tokens", id, "revoke");
+            confirmation.require(
+                    output,
+                    "Revoke join token " + id + " of " + namespace + "?",
+                    List.of(
+                            "The token can no longer enroll a node, including an ephemeral one that restarts. This cannot be undone.",
+                            "Enrolled identities keep their access unless you also revoke them."));
+            api.send("POST", path, Map.of("reason", reason));
             output.print(Map.of("id", id, "revoked", true), "join token " + id + " revoked");
         }
     }

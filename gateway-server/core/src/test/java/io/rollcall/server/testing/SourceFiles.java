@@ -1,6 +1,5 @@
-package io.rollcall.server.docs;
+package io.rollcall.server.testing;
 
-import io.rollcall.server.testing.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
  * Finds the handwritten text files of the checkout. This class does not use Git, so that it also works in a source
  * archive.
  */
-final class SourceFiles {
+public final class SourceFiles {
     /**
      * Matches the directories that are not scanned: hidden directories, build output, directories that
      * {@code scripts/run} creates, and test data.
@@ -23,19 +22,19 @@ final class SourceFiles {
             "(.*/)?(\\.(?!ci$|github$)[^/]+|target|build|node_modules|__pycache__|[^/]+\\.egg-info|src/test/resources)"
                     + "|data|dev-certs|V");
 
-    private static final Pattern TEXT_FILE =
-            Pattern.compile("scripts/.*|.*\\.(java|jte|proto|py|go|js|css|sh|md|xml|toml|ya?ml|options)");
+    private static final Pattern TEXT_FILE = Pattern.compile(
+            "scripts/.*|.*/(bin|recipes|control)/.*|.*\\.(java|jte|proto|py|go|js|css|sh|md|xml|toml|ya?ml|options|service|txt|tpl)");
 
     private SourceFiles() {}
 
     /** @param name the file's path, relative to the root of the checkout */
-    record SourceFile(String name, String text) {
-        Path path() {
+    public record SourceFile(String name, String text) {
+        public Path path() {
             return Checkout.path(name);
         }
     }
 
-    static List<SourceFile> all() throws IOException {
+    public static List<SourceFile> all() throws IOException {
         List<SourceFile> files = new ArrayList<>();
         collect(Checkout.path(""), files);
         return files;

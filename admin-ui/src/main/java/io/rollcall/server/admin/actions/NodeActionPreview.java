@@ -1,0 +1,136 @@
+package io.rollcall.server.admin.actions;
+
+import com.google.common.hash.Hashing;
+import io.rollcall.process.SupervisorStatus;
+import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.NodeRow;
+import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.text.Consequences;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Describes what a {@link NodeAction} would do to a selection, for its confirmation page and for the API's dry run. */
+final class NodeActionPreview {
+
+    private final NodeAction action;
+    private final NamespaceSummary namespace;
+    private final List<NodeRow> rows;
+    private final boolean isManaged;
+    private final List<String> consequences = new ArrayList<>();
+
+    private NodeActionPreview(NodeAction action, NamespaceSummary namespace, List<NodeRow> rows, boolean isManaged) {
+        this.action = action;
+        this.namespace = namespace;
+        this.rows = rows;
+        this.isManaged = isManaged;
+    }
+
+    static ActionForm of(Viewer viewer, String namespace, NodeAction action, List<NodeRow> rows, Instant now) {
+        EnrollmentFacade enrollment = viewer.facade().enrollment();
+        List<String> usableTokens = enrollment.joinTokens(namespace).stream()
+                .filter(token -> token.state(now) == JoinTokenRecord.State.USABLE)
+                .map(JoinTokenRecord::id)
+                .filter(id -> rows.stream()
+                        .anyMatch(row ->
+                                row.hasEnrollment(it -> id.equals(it.identity().joinToken()))))
+                .toList();
+        boolean isManaged = enrollment.namespace(namespace).isPresent();
+        return new NodeActionPreview(action, viewer.summary(namespace), rows, isManaged).form(usableTokens);
+    }
+
+    /** @param usableTokens the ids of the join tokens that have enrolled these nodes and can enroll others */
+    private ActionForm form(List<String> usableTokens) {
+        consequences.addAll(Consequences.ofStopping(rows.stream()
+                .filter(NodeRow::holdsLease)
+                .map(NodeActionPreview::running)
+                .toList()));
+        describe(row -> !row.holdsLease() && rows.size() > 1, "Without a lease: %s.");
+        switch (action) {
+            case EVICT -> consequences.addAll(Consequences.OF_EVICTION);
+            case REVOKE -> describeRevocation(usableTokens);
+            case REMOVE -> describeRemoval(usableTokens);
+        }
+        String verb = Formats.capitalized(action.name());
+        String subject = rows.size() == 1 ? rows.get(0).label() : rows.size() + " nodes";
+        String question = verb + " " + subject + " of " + namespace.name() + "?";
+        return new ActionForm(question, consequences, verb, "/namespaces/" + namespace.name()).withVersion(version());
+    }
+
+    private static Consequences.RunningNode running(NodeRow row) {
+        NodeView node = row.registration().orElseThrow();
+        return new Consequences.RunningNode(
+                row.label(), node.leader(), node.details().metadata().containsKey(SupervisorStatus.ROLE_KEY));
+    }
+
+    private void describeRevocation(List<String> usableTokens) {
+        consequences.add(
+                "A running member is disconnected from all gateways within five seconds, and leaves its cluster.");
+        consequences.add(
+                isManaged
+                        ? "Each key stops working. The node stays listed, and its ID is blocked until you remove it."
+                        : "The certificates with which it is connected to this gateway are blocked until you unblock them"
+                                + " on the console's Security page. Other certificates still work, so also revoke the node at its CA.");
+        usableTokens.forEach(id -> consequences.add("Join token " + id
+                + " is still usable and is revoked too. Other nodes that it has enrolled keep their access."));
+    }
+
+    private void describeRemoval(List<String> usableTokens) {
+        describe(
+                this::mayHaveDisk,
+                "The members of this cluster have disks. If the machine of %s returns, it can rejoin the cluster with"
+                        + " its old data. Unless that disk is destroyed, revoke the node "
+                        + (isManaged
+                                ? "instead, which also keeps its ID from going to another machine."
+                                : "at its CA instead."));
+        consequences.add(
+                isManaged
+                        ? "Each key stops working, so the machine must enroll again to reach the gateway. Its ID becomes free for"
+                                + " another machine, while peers still accept the old certificate until it expires."
+                        : "The node is no longer listed, but can register again. To prevent that, revoke it at its CA.");
+        describe(NodeRow::isRevoked, "This lifts the revocation of %s.");
+        describe(
+                row -> row.hasEnrollment(it -> it.identity().pod() != null),
+                "A pod can enroll again with its service account token: %s.");
+        usableTokens.forEach(
+                id -> consequences.add("Join token " + id + " stays usable, so its holders can enroll again."));
+    }
+
+    /** The registry records disks per cluster, so a node counts unless it is known not to be such a member. */
+    private boolean mayHaveDisk(NodeRow row) {
+        return namespace.hasDisks()
+                && row.identity().nodeId().isPresent()
+                && !row.isRevoked()
+                && !row.hasEnrollment(it -> it.identity().ephemeral())
+                && row.registration()
+                        .map(node -> node.readiness().leaderEligible())
+                        .orElse(true);
+    }
+
+    private void describe(Predicate<NodeRow> applies, String sentence) {
+        String nodes = rows.stream().filter(applies).map(NodeRow::label).collect(Collectors.joining(", "));
+        if (!nodes.isEmpty()) {
+            consequences.add(sentence.formatted(nodes));
+        }
+    }
+
+    /** A revocation ignores the session, because a node could otherwise evade it by registering repeatedly. */
+    private String version() {
+        List<String> states = rows.stream()
+                .map(row -> row.keyVersion() + (action == NodeAction.EVICT ? session(row) : ""))
+                .toList();
+        return Hashing.sha256().hashUnencodedChars(states.toString()).toString();
+    }
+
+    private static String session(NodeRow row) {
+        return row.holdsLease()
+                ? row.registration().orElseThrow().entry().session().toString()
+                : "";
+    }
+}

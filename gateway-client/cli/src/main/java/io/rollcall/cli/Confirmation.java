@@ -1,0 +1,48 @@
+package io.rollcall.cli;
+
+import io.rollcall.text.Printable;
+import java.io.Console;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Option;
+
+/** Describes a destructive change, and lets it proceed only after a user's answer on a terminal, or with {@code --yes}. */
+final class Confirmation {
+
+    @Option(names = "--yes", description = "Makes the change without asking. Required without a terminal.")
+    private boolean isConfirmed;
+
+    /** Returns whether the user is asked, so that the state can change for a long time after it was described. */
+    boolean isInteractive() {
+        return !isConfirmed;
+    }
+
+    /** @throws AdminException unless the change is confirmed */
+    void require(Output output, String question, List<String> consequences) {
+        require(output, question, consequences, "yes");
+    }
+
+    /** @param answer the text that the user must type */
+    @SuppressWarnings("SystemConsoleNull") // If a JDK has a console without a terminal, the input must still match.
+    void require(Output output, String question, List<String> consequences, String answer) {
+        Console terminal = isConfirmed ? null : System.console();
+        if (terminal == null) {
+            consequences.forEach(sentence -> output.warn(sentence, Map.of()));
+            if (!isConfirmed) {
+                throw notConfirmed("pass --yes to confirm the change without a terminal");
+            }
+            return;
+        }
+        // The text goes to the terminal, so that a redirected standard error cannot hide it.
+        terminal.printf("%s%n", Printable.line(question));
+        consequences.forEach(sentence -> terminal.printf("  - %s%n", Printable.line(sentence)));
+        String typed = terminal.readLine("Type '%s' to confirm: ", answer);
+        if (typed == null || !typed.strip().equals(answer)) {
+            throw notConfirmed("the answer was not '" + answer + "'");
+        }
+    }
+
+    private static AdminException notConfirmed(String cause) {
+        return new AdminException(ExitCode.USAGE, "not_confirmed", "nothing was changed: " + cause);
+    }
+}

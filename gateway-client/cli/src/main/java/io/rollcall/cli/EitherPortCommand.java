@@ -1,0 +1,125 @@
+package io.rollcall.cli;
+
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.ClusterWatch;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Stats;
+import io.rollcall.client.WatchListener;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * A command that uses the administration API if it names a namespace, and the node port otherwise. Both forms print the
+ * API's JSON, which {@link ClusterJson} and {@link NodeJson} build from the replies of the node port.
+ */
+abstract class EitherPortCommand extends AdminCommand {
+
+    /** A command whose only argument is the optional namespace. */
+    abstract static class OnCluster extends EitherPortCommand {
+
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NAMESPACE",
+                description = "Name of the namespace. With it, the command uses admin.json instead of --credentials.")
+        private @Nullable String namespace;
+
+        @Override
+        final Optional<String> namespace() {
+            return Optional.ofNullable(namespace);
+        }
+    }
+
+    @Mixin
+    GatewayOptions gateway = new GatewayOptions();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    abstract Optional<String> namespace();
+
+    abstract void run(GatewayClient client) throws InterruptedException;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        // An option that is silently ignored could direct the command to another gateway than the user intends.
+        if (namespace().isPresent()) {
+            nodePortOption().ifPresent(option -> {
+                throw new IllegalArgumentException("give either NAMESPACE, which uses admin.json, or " + option);
+            });
+            run(client());
+        } else if (isGiven("--admin")) {
+            throw new IllegalArgumentException("--admin requires the argument NAMESPACE");
+        } else if (!gateway.hasCredentials()) {
+            throw new IllegalArgumentException(
+                    "missing credentials; name a NAMESPACE to use admin.json, or pass --credentials DIR");
+        } else {
+            try (GatewayClient client = gateway.open()) {
+                run(client);
+            }
+        }
+        return exitCode;
+    }
+
+    /** Returns whether the option is on the command line. A default from the environment does not count. */
+    final boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    /** Returns one of the given options that apply only to the node port. */
+    final Optional<String> nodePortOption() {
+        return Objects.requireNonNull(spec.mixins().get("gateway")).options().stream()
+                .map(OptionSpec::longestName)
+                .filter(this::isGiven)
+                .findFirst();
+    }
+
+    /** Returns the API's path of something within the namespace. */
+    final String path(String route) {
+        return "/namespaces/" + NamespacedCommand.segment(namespace().orElseThrow()) + "/" + route;
+    }
+
+    /** Reads the statistics, which also moves the client to a gateway that responds and is current (R2). */
+    final Stats stats(GatewayClient client) {
+        Stats stats = client.stats();
+        output.warnIfStale(stats.age());
+        return stats;
+    }
+
+    /** Opens a watch briefly, because no other call returns the nodes, the leader and the bootstrap state together. */
+    final ClusterView snapshot(GatewayClient client) throws InterruptedException {
+        CountDownLatch done = new CountDownLatch(1);
+        AtomicReference<@Nullable GatewayException> failure = new AtomicReference<>();
+        WatchListener listener = new WatchListener() {
+            @Override
+            public void snapshot(ClusterView view) {
+                done.countDown();
+            }
+
+            @Override
+            public void outage(GatewayException cause) {
+                failure.set(cause);
+                if (!cause.isTransient()) {
+                    done.countDown();
+                }
+            }
+        };
+        try (ClusterWatch watch = client.watch(listener)) {
+            done.await(gateway.timeout().toMillis(), TimeUnit.MILLISECONDS);
+            return watch.view()
+                    .orElseThrow(() -> Objects.requireNonNullElse(
+                            failure.get(),
+                            new AdminException(
+                                    ExitCode.UNREACHABLE, "the gateway did not send the nodes within --timeout")));
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.rollcall.cli;
+
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.Node;
+import io.rollcall.process.SupervisorStatus;
+import io.rollcall.text.Consequences;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "evict",
+        customSynopsis = "rollcall node evict [OPTIONS] [NAMESPACE] NODE...",
+        description = {
+            "Ends the sessions of nodes, so that members leave their cluster.",
+            "An evicted node keeps its credentials, and registers again when it is restarted. With --credentials, an"
+                    + " operator can evict any node, and a node only itself."
+        },
+        footer = {"  rollcall node evict alpha 7", "  rollcall node evict 7 --credentials operator --yes"})
+final class EvictCommand extends EitherPortCommand {
+
+    private static final Pattern NODE = Pattern.compile("(?:node/)?(\\d{1,10})");
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "NODE",
+            description =
+                    "Node IDs. If a NAMESPACE precedes them, the command uses admin.json instead of --credentials.")
+    private List<String> arguments = new ArrayList<>();
+
+    @Mixin
+    private NodeChange change = new NodeChange();
+
+    /** A namespace's name can be a number. In that case, only the credentials show what the first argument is. */
+    @Override
+    Optional<String> namespace() {
+        String first = arguments.get(0);
+        if (!NODE.matcher(first).matches()) {
+            return Optional.of(first);
+        }
+        if (arguments.size() == 1
+                || first.startsWith("node/")
+                || nodePortOption().isPresent()) {
+            return Optional.empty();
+        }
+        if (gateway.hasCredentials() && !isGiven("--admin")) {
+            throw new IllegalArgumentException(first + " can be a node or a namespace; write node/" + first
+                    + " for the node, or pass --admin for the namespace");
+        }
+        return Optional.of(first);
+    }
+
+    @Override
+    void run(AdminClient api) {
+        change.send(api, output, path("evict-nodes"), arguments.subList(1, arguments.size()), "evicted");
+    }
+
+    @Override
+    void run(GatewayClient client) throws InterruptedException {
+        if (isGiven("--reason")) {
+            throw new IllegalArgumentException(
+                    "--reason requires NAMESPACE, because the node port records no reason for an eviction");
+        }
+        stats(client);
+        ClusterView view = snapshot(client);
+        List<Node> nodes = select(client, view);
+        String subject = nodes.size() == 1 ? "node/" + nodes.get(0).id() : nodes.size() + " nodes";
+        change.confirmation.require(
+                output, "Evict " + subject + " of " + client.namespace() + "?", consequences(nodes, view));
+        if (change.confirmation.isInteractive()
+                && !sessions(select(client, snapshot(client))).equals(sessions(nodes))) {
+            throw new AdminException(
+                    ExitCode.REFUSED,
+                    "conflict",
+                    "nothing was changed: a node has restarted in the meantime; check it, and try again");
+        }
+        for (Node node : nodes) {
+            if (!client.remove(node.id())) {
+                throw notRegistered(client, node.id());
+            }
+            NodeChange.print(
+                    output,
+                    Json.object().put("identity", "node/" + node.id()).putNull("revoked_join_token_id"),
+                    "evicted");
+        }
+    }
+
+    private List<Node> select(GatewayClient client, ClusterView view) {
+        return arguments.stream()
+                .map(EvictCommand::nodeId)
+                .distinct()
+                .map(id -> Optional.ofNullable(view.allNodes().get(id)).orElseThrow(() -> notRegistered(client, id)))
+                .toList();
+    }
+
+    private static int nodeId(String argument) {
+        Matcher node = NODE.matcher(argument);
+        if (!node.matches() || Long.parseLong(node.group(1)) > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("'" + argument + "' is not a node ID");
+        }
+        return Integer.parseInt(node.group(1));
+    }
+
+    private static List<Long> sessions(List<Node> nodes) {
+        return nodes.stream().map(Node::incarnation).toList();
+    }
+
+    private static List<String> consequences(List<Node> nodes, ClusterView view) {
+        List<Consequences.RunningNode> running = nodes.stream()
+                .filter(Node::isLive)
+                .map(node -> new Consequences.RunningNode(
+                        "node/" + node.id(),
+                        view.leaderNode().equals(Optional.of(node)),
+                        node.metadata().containsKey(SupervisorStatus.ROLE_KEY)))
+                .toList();
+        return Stream.concat(Consequences.ofStopping(running).stream(), Consequences.OF_EVICTION.stream())
+                .toList();
+    }
+
+    private static AdminException notRegistered(GatewayClient client, int id) {
+        return new AdminException(
+                ExitCode.NOT_FOUND, "node/" + id + " is not registered in " + client.namespace() + ".");
+    }
+}

@@ -1,0 +1,69 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.Stats;
+import io.rollcall.text.Consequences;
+import java.util.Map;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "reset",
+        description = {
+            "Starts a new epoch, so that the cluster can be bootstrapped again.",
+            "The next node to register becomes the bootstrap node. Requires admin.json or operator credentials."
+        },
+        footer = "  rollcall cluster reset alpha --reason 'all disks were replaced'")
+final class ResetCommand extends EitherPortCommand.OnCluster {
+
+    @Option(names = "--reason", required = true, paramLabel = "TEXT", description = "Reason for the audit log.")
+    private String reason = "";
+
+    @Option(
+            names = "--force",
+            description =
+                    "Starts the new epoch even if nodes are still running. Running nodes then register again, but are refused if they are members of the old cluster.")
+    private boolean isForced;
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Override
+    void run(AdminClient api) {
+        JsonNode status = api.get(path("status"));
+        long epoch = status.path("epoch").asLong();
+        int running = status.at("/nodes/active").asInt()
+                + status.at("/nodes/suspected").asInt();
+        reset(
+                text(status, "namespace"),
+                epoch,
+                running,
+                force -> api.send("POST", path("reset"), Map.of("epoch", epoch, "force", force, "reason", reason)));
+    }
+
+    @Override
+    void run(GatewayClient client) {
+        Stats stats = stats(client);
+        long epoch = stats.revision().epoch();
+        reset(client.namespace(), epoch, stats.active(), force -> client.resetBootstrap(reason, force, epoch));
+    }
+
+    /** @param request ends the given epoch, and receives whether to do so while nodes are running */
+    private void reset(String namespace, long epoch, int running, Consumer<Boolean> request) {
+        if (running > 0 && !isForced) {
+            String problem =
+                    running == 1 ? "1 node is still running. Stop it" : running + " nodes are still running. Stop them";
+            throw new AdminException(
+                    ExitCode.REFUSED, "NODES_RUNNING", "nothing was changed: " + problem + ", or pass --force.");
+        }
+        confirmation.require(output, "Reset the cluster of " + namespace + "?", Consequences.ofReset(epoch, running));
+        // A user who has confirmed the reset of a stopped cluster has not agreed to stop one that has since returned.
+        request.accept(isForced && (running > 0 || !confirmation.isInteractive()));
+        output.print(
+                Json.fields(Json.object().put("namespace", namespace).put("epoch", epoch + 1)),
+                "epoch " + (epoch + 1) + " started; the next node to register bootstraps the cluster");
+    }
+}

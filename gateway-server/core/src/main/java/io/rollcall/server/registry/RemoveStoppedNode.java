@@ -1,0 +1,38 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.NodeId;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Drops a failed node's entry, and refuses a node that holds a lease. This is the first step of an administrator's
+ * removal. It is a command because only the owner's writer has seen every registration.
+ */
+public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
+
+    @Override
+    public String name() {
+        return "RemoveStoppedNode";
+    }
+
+    @Override
+    public Map<String, Object> parameters() {
+        return Map.of("node", id.value());
+    }
+
+    @Override
+    public NamespaceState decide(Draft draft) {
+        if (draft.state().live(id).isPresent()) {
+            throw Refusal.NODES_RUNNING.because(stillRunning("node/" + id));
+        }
+        draft.state().node(id).ifPresent(failed -> draft.drop(id, Optional.empty()));
+        return draft.state();
+    }
+
+    /** Returns the message that refuses the removal of a node. */
+    public static String stillRunning(String node) {
+        return node + " holds a lease, so it may still be running. Stop it or revoke it first."
+                + " If it has crashed, wait until it is listed as failed.";
+    }
+}

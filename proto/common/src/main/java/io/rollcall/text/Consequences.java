@@ -1,0 +1,76 @@
+package io.rollcall.text;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The sentences with which both the console and the command line describe a destructive action before they take it. */
+public final class Consequences {
+
+    public static final List<String> OF_EVICTION = List.of(
+            "A running member leaves its cluster, and other nodes no longer see it. A member that cannot reach the gateway keeps running.",
+            "The node keeps its credentials, so it can register again. To prevent that, revoke it instead.");
+
+    public static final List<String> OF_CLEARING_THE_LEADER = List.of(
+            "The next leader report is accepted with any term or without one, even if it is outdated.",
+            "The cluster keeps running in its epoch, but has no listed leader until a node reports one. A torchrun job restarts its workers.",
+            "First stop or revoke the node that reported the wrong term, or it may report that term again.");
+
+    public static final List<String> OF_DELETING_A_NAMESPACE = List.of(
+            "All nodes are disconnected. A managed namespace's CA, join tokens and enrolled identities are deleted, so its credentials stop working.",
+            "Its nodes, term, bootstrap state, certificate blocks and settings are deleted. This cannot be undone.",
+            "Accounts and API tokens lose their roles in the namespace, and those users are signed out. OIDC role mappings are part of"
+                    + " the configuration: remove them there, or they apply to the next namespace of this name.",
+            "The audit records are kept, and only users with a role in all namespaces can see them.");
+
+    public static final String OF_FORCING_A_ROTATION =
+            "Until an outdated node has renewed, its connections with other nodes may fail.";
+
+    /** A node that holds a lease. The label is a text such as {@code node/3 (gpu-17)}. */
+    public record RunningNode(String label, boolean isLeader, boolean isSupervised) {}
+
+    private Consequences() {}
+
+    /** Describes what stops when these nodes leave their cluster. */
+    public static List<String> ofStopping(List<RunningNode> nodes) {
+        return Stream.of(
+                        naming(nodes, node -> true, "Running: %s. Check that the other members keep a majority."),
+                        naming(
+                                nodes,
+                                RunningNode::isLeader,
+                                "The leader is %s. No leader is listed until the cluster reports a new one."),
+                        naming(
+                                nodes,
+                                RunningNode::isSupervised,
+                                "When it leaves its cluster, 'rollcall run' stops the server of %s, and keeps the data."))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<String> naming(List<RunningNode> nodes, Predicate<RunningNode> applies, String sentence) {
+        List<String> labels =
+                nodes.stream().filter(applies).map(RunningNode::label).toList();
+        return labels.isEmpty() ? Optional.empty() : Optional.of(sentence.formatted(String.join(", ", labels)));
+    }
+
+    /**
+     * Describes the reset of a cluster.
+     *
+     * @param epoch the epoch that ends
+     * @param running the number of nodes that hold a lease
+     */
+    public static List<String> ofReset(long epoch, int running) {
+        List<String> sentences = new ArrayList<>(List.of(
+                "The next node that registers bootstraps a new cluster in epoch " + (epoch + 1) + ".",
+                "Members of the old cluster are refused until they leave it, even if they are stopped now. Data that the old cluster committed may be lost.",
+                "The leader and term are cleared. This cannot be undone."));
+        if (running > 0) {
+            sentences.add((running == 1 ? "1 node is" : running + " nodes are")
+                    + " running. Members leave their cluster, and other nodes register again.");
+            sentences.add("Each member that runs under 'rollcall run' stops its server, and keeps its data.");
+        }
+        return sentences;
+    }
+}
