@@ -133,7 +133,7 @@ class DevCerts:
         master_key.touch(0o600)
         master_key.write_bytes(base64.b64encode(secrets.token_bytes(32)))
         return (
-            *("--master-key", str(master_key), "--tls-ca", str(self.certs / "gateway" / "ca.pem")),
+            *("--master-key-file", str(master_key), "--tls-ca", str(self.certs / "gateway" / "ca.pem")),
             *("--public-addresses", "localhost", "--enroll-port", "0"),
             *("--admin-token-sha256", hashlib.sha256(_ADMIN_TOKEN.encode()).hexdigest()),
         )

@@ -44,7 +44,7 @@ class Issuer:
         trust = {"trust-bundle": str(self._ca / "ca.pem"), "jwks": str(self._ca / "jwks.json"), "issuer": _TRUST_DOMAIN}
         return {
             "tls-certificate": str(directory / "cert.pem"),
-            "tls-key": str(directory / "key.pem"),
+            "tls-key-file": str(directory / "key.pem"),
             "trust-domain": _TRUST_DOMAIN,
             "max-token-lifetime": f"{_LIFETIME.days + 1}d",
             "namespaces": {_NAMESPACE: trust},

@@ -13,7 +13,7 @@ data-dir: /var/lib/rollcall
 
 # The certificate that the gateway presents to its clients, and its private key.
 tls-certificate: tls/cert.pem
-tls-key: tls/key.pem
+tls-key-file: tls/key.pem
 
 # The trust domain in the SPIFFE ID of every client certificate, and the audience that every token must name.
 trust-domain: example.org

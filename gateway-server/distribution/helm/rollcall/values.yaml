@@ -57,7 +57,7 @@ etcd:
   # The host:port of each member. If this list is empty, the registry is stored in SQLite on the gateway's volume.
   endpoints: []
   # The Secret with etcd's CA (ca.crt), and the gateways' client certificate (tls.crt, tls.key). To use a password
-  # instead, leave this value empty, and set etcd-ca and etcd-login in "config".
+  # instead, leave this value empty, and set etcd-ca and etcd-login-file in "config".
   tlsSecret: ""
 # The Secret with the certificate that the gateways present to each other (tls.crt, tls.key), and its CA (ca.crt).
 # Required if etcd and tlsSecret are both set.

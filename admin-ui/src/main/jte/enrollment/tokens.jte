@@ -42,7 +42,7 @@
 <section class="card" id="pod-command" aria-labelledby="h-pods">
     <h2 id="h-pods">Command for pods</h2>
     <p class="small">This join token is not secret. <code>FILE</code> is a projected service account token with the audience <code>${KubernetesRule.audience(model.name())}</code>.</p>
-    @template.part.command(text = "rollcall enroll " + model.podToken().get().format() + " --credentials DIR --kubernetes-token FILE --keep")
+    @template.part.command(text = "rollcall enroll " + model.podToken().get().format() + " --credentials DIR --kubernetes-token-file FILE --keep")
 </section>
 @endif
 </div>

@@ -8,7 +8,7 @@
     @if(model.isImported())
     <p data-testid="obstacle">The gateway's configuration file defines this namespace. To change a setting, edit that file.</p>
     @else
-    <p class="small">The namespace's administrators can change these settings, but only administrators of all namespaces can change quotas. An empty field selects the default. The interval is 1s to 1h, and the timeout is at least twice the interval plus 3s, and at most 1d.</p>
+    <p class="small">The namespace's administrators can change these settings, but only administrators of all namespaces can change quotas. An empty field selects the default, which is the value that a new namespace of this kind gets. The interval is 1s to 1h, and the timeout is at least twice the interval plus 3s, and at most 1d.</p>
     @endif
     <form class="form" method="post">
         <input type="hidden" name="csrf" value="${model.csrf()}">

@@ -32,7 +32,7 @@ spec:
         - name: enroll
           restartPolicy: Always
           image: registry.example.org/rollcall:VERSION
-          command: [rollcall, enroll, --credentials=/run/rollcall, --kubernetes-token=/run/pod/token, --keep]
+          command: [rollcall, enroll, --credentials=/run/rollcall, --kubernetes-token-file=/run/pod/token, --keep]
           env:
             - name: ROLLCALL_JOIN_TOKEN
               valueFrom:

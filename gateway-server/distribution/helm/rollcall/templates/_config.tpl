@@ -7,12 +7,12 @@ console-port: 8443
 data-dir: /var/lib/rollcall/{{ .Values.persistence.directory }}
 {{- if .Values.tlsSecret }}
 tls-certificate: tls/tls.crt
-tls-key: tls/tls.key
+tls-key-file: tls/tls.key
 {{- else }}
-tls-ca-key: enrollment/ca-key.pem
+tls-ca-key-file: enrollment/ca-key.pem
 {{- end }}
 {{- if .Values.enrollment.secret }}
-master-key: enrollment/master.key
+master-key-file: enrollment/master.key
 enroll-port: 8091
 tls-ca: {{ get .Values.config "tls-ca" | default (ternary "enrollment/ca.pem" "tls/ca.crt" (empty .Values.tlsSecret)) | quote }}
 {{- $public := get .Values.config "public-addresses" | default (include "rollcall.serviceHost" .) | nospace }}
@@ -21,10 +21,10 @@ public-addresses: {{ include "rollcall.withPort" (list $public .Values.service.p
 enroll-addresses: {{ include "rollcall.withPort" (list $enroll .Values.service.ports.enroll) | quote }}
 {{- end }}
 {{- if .Values.adminPasswordSecret }}
-console-admin-password: admin/password
+console-admin-password-file: admin/password
 {{- end }}
 {{- if .Values.metricsTokenSecret }}
-metrics-token: metrics/token
+metrics-token-file: metrics/token
 {{- end }}
 {{- if .Values.etcd.endpoints }}
 store: etcd
@@ -32,13 +32,13 @@ etcd-endpoints: {{ join "," .Values.etcd.endpoints | quote }}
 {{- if .Values.etcd.tlsSecret }}
 etcd-ca: {{ get .Values.config "etcd-ca" | default "etcd/ca.crt" | quote }}
 etcd-certificate: etcd/tls.crt
-etcd-key: etcd/tls.key
+etcd-key-file: etcd/tls.key
 {{- end }}
 peer-port: 8092
 {{- if .Values.peerTlsSecret }}
 peer-ca: {{ get .Values.config "peer-ca" | default "peer/ca.crt" | quote }}
 peer-certificate: peer/tls.crt
-peer-key: peer/tls.key
+peer-key-file: peer/tls.key
 {{- end }}
 {{- else }}
 store: sqlite

@@ -47,7 +47,7 @@
 
 {{- $settings := .Files.Get "settings.yaml" | fromYaml -}}
 {{- $reserved := list "etcd-endpoints" "peer-port" "advertise-host" "advertise-ports" -}}
-{{- $reserved = concat $reserved (list "master-key" "enroll-port" "tls-certificate" "tls-key" "tls-ca-key") -}}
+{{- $reserved = concat $reserved (list "master-key-file" "enroll-port" "tls-certificate" "tls-key-file" "tls-ca-key-file") -}}
 {{- $reserved = concat $reserved (omit (include "rollcall.chartSettings" . | fromYaml) "etcd-ca" "peer-ca" "tls-ca" "public-addresses" "enroll-addresses" | keys) -}}
 {{- range $key, $_ := omit $config "namespaces" -}}
   {{- if has $key $reserved -}}

@@ -27,9 +27,9 @@ final class GatewayYaml {
                 trust-domain: %s
                 audience: %s
                 tls-certificate: gateway/cert.pem
-                tls-key: gateway/key.pem
+                tls-key-file: gateway/key.pem
                 peer-certificate: gateway/peer/cert.pem
-                peer-key: gateway/peer/key.pem
+                peer-key-file: gateway/peer/key.pem
                 peer-ca: gateway/ca.pem
                 max-token-lifetime: 31d
                 namespaces:

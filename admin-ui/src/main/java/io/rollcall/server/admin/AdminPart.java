@@ -99,7 +99,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         Registry registry = nodes.registry();
         Clock clock = base.clock();
         Audit audit = gateways.cluster().audit();
-        Optional<Path> tokenFile = config.get(Setting.METRICS_TOKEN);
+        Optional<Path> tokenFile = config.get(Setting.METRICS_TOKEN_FILE);
         metricsToken = tokenFile.isPresent()
                 ? Optional.of(new ConfiguredScrapeToken(tokenFile.get(), gateways.reports()))
                 : Optional.empty();
@@ -221,7 +221,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     public static void checkCredentials(GatewayConfig config, Problems problems) {
         OidcConfigReader.check(config, problems);
         problems.check(() -> InitialPassword.of(config));
-        config.get(Setting.METRICS_TOKEN)
+        config.get(Setting.METRICS_TOKEN_FILE)
                 .ifPresentOrElse(
                         file -> problems.check(() -> ConfiguredScrapeToken.read(file)),
                         () -> problems.check(() -> ScrapeToken.check(config.get(Setting.DATA_DIR))));

@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         description = {
-            "Creates or updates namespaces that have their own CA and token issuer.",
+            "Creates or updates the namespaces that a file declares.",
+            "A namespace has either 'managed: true' or its own CA and token issuer. Its kind never changes.",
             "Omitted settings keep their values, and no namespace is deleted. If a namespace is refused, the others are still applied, and the command fails."
         },
         footer = "  rollcall namespace apply -f namespaces.yaml --dry-run")
@@ -29,7 +30,8 @@ final class ApplyCommand extends AdminCommand {
 
     @Option(
             names = "--watch",
-            description = "Keeps running, and applies changed files. Updates only the trust of existing namespaces.")
+            description =
+                    "Keeps running, and applies changed files. Updates only the trust and the Kubernetes rules of existing namespaces.")
     private boolean isWatching;
 
     @Override

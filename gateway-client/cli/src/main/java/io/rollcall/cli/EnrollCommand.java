@@ -67,8 +67,9 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     private Path directory = Path.of("");
 
     @Option(
-            names = "--kubernetes-token",
+            names = "--kubernetes-token-file",
             paramLabel = "FILE",
+            converter = SecretFileConverter.class,
             description = "The pod's service account token, for a join token without a secret.")
     private @Nullable Path kubernetesToken;
 

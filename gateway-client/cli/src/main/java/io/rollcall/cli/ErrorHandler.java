@@ -4,6 +4,7 @@ import io.rollcall.cli.supervisor.SupervisorException;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayException;
+import io.rollcall.text.PastedSecrets;
 import io.rollcall.text.Printable;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -38,10 +39,8 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
 
     @Override
     public int handleParseException(ParameterException problem, String[] arguments) {
-        return fail(
-                problem.getCommandLine(),
-                problem.getMessage() + hint(problem, List.of(arguments)) + " (see --help)",
-                ExitCode.USAGE);
+        String message = new PastedSecrets(arguments).maskQuoted(String.valueOf(problem.getMessage()));
+        return fail(problem.getCommandLine(), message + hint(problem, List.of(arguments)) + " (see --help)", ExitCode.USAGE);
     }
 
     private static String hint(ParameterException problem, List<String> given) {

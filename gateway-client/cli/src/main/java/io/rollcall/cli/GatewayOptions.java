@@ -44,13 +44,21 @@ final class GatewayOptions {
     @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate. Overrides --credentials.")
     private @Nullable Path certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Private key. Overrides --credentials.")
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            converter = SecretFileConverter.class,
+            description = "Private key. Overrides --credentials.")
     private @Nullable Path key;
 
     @Option(names = "--cacert", paramLabel = "FILE", description = "Gateway's CA. Overrides --credentials.")
     private @Nullable Path caCertificates;
 
-    @Option(names = "--token-file", paramLabel = "FILE", description = "JWT. Overrides --credentials.")
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            converter = SecretFileConverter.class,
+            description = "JWT. Overrides --credentials.")
     private @Nullable Path token;
 
     @Option(
@@ -103,7 +111,7 @@ final class GatewayOptions {
     NodeCredentials files() {
         return new NodeCredentials(
                 file(certificate, "--cert", NodeCredentials::certificate),
-                file(key, "--key", NodeCredentials::key),
+                file(key, "--key-file", NodeCredentials::key),
                 file(caCertificates, "--cacert", NodeCredentials::caCertificates),
                 file(token, "--token-file", NodeCredentials::token));
     }

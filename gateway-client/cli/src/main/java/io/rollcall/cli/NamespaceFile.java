@@ -4,9 +4,14 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,11 +59,32 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         for (String key : FILE_KEYS) {
             String name = section.path(key).asText("");
             if (!name.isBlank() && !(key.equals("jwks") && name.contains("://"))) {
-                // Like the gateway, do not resolve links in the YAML file's path. Kubernetes replaces their targets.
-                files.put(name, bytes(path.toAbsolutePath().normalize().resolveSibling(name)));
+                files.put(name, bytes(resolve(name)));
             }
         }
+        String podCa = section.at("/kubernetes/jwks-ca").asText("");
+        if (!podCa.isBlank()) {
+            files.put(podCa, certificates(podCa, bytes(resolve(podCa))).getBytes(StandardCharsets.UTF_8));
+        }
         return Map.of("definition", section, "files", files);
+    }
+
+    /** Like the gateway, does not resolve links in the YAML file's path. Kubernetes replaces their targets. */
+    private Path resolve(String name) {
+        return path.toAbsolutePath().normalize().resolveSibling(name);
+    }
+
+    /** Returns only the certificates, so that a private key in the same file is not sent to the gateway. */
+    static String certificates(String file, byte[] content) {
+        try {
+            StringBuilder pem = new StringBuilder();
+            for (X509Certificate certificate : Pem.certificates(content)) {
+                pem.append(Pem.format("CERTIFICATE", certificate.getEncoded()));
+            }
+            return pem.toString();
+        } catch (PemException | CertificateEncodingException e) {
+            throw new IllegalArgumentException("jwks-ca: " + file + ": " + e.getMessage(), e);
+        }
     }
 
     private static byte[] bytes(Path file) {

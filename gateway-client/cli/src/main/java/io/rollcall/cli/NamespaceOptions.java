@@ -1,12 +1,8 @@
 package io.rollcall.cli;
 
-import io.rollcall.pem.Pem;
-import io.rollcall.pem.PemException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateEncodingException;
-import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +51,7 @@ final class NamespaceOptions {
             paramLabel = "SETTING=VALUE",
             description =
                     "Sets heartbeat-interval, node-timeout or a quota, such as quota-nodes=500. The value 'default'"
-                            + " selects the gateway-wide value. Repeatable.")
+                            + " selects what a new namespace of the same kind gets. Repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     void warnIfRisky(Output output) {
@@ -111,18 +107,11 @@ final class NamespaceOptions {
         return key.replace('-', '_');
     }
 
-    /** Reads only the certificates, so that a private key in the same file is not sent to the gateway. */
     private static String certificates(String file) {
         try {
-            StringBuilder pem = new StringBuilder();
-            for (X509Certificate certificate : Pem.certificates(Files.readAllBytes(Path.of(file)))) {
-                pem.append(Pem.format("CERTIFICATE", certificate.getEncoded()));
-            }
-            return pem.toString();
+            return NamespaceFile.certificates(file, Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
             throw new IllegalArgumentException("--kubernetes: cannot read the jwks-ca file " + file, e);
-        } catch (PemException | CertificateEncodingException e) {
-            throw new IllegalArgumentException("--kubernetes: " + file + ": " + e.getMessage(), e);
         }
     }
 }

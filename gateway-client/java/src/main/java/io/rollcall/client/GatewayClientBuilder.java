@@ -2,6 +2,8 @@ package io.rollcall.client;
 
 import io.grpc.ClientInterceptor;
 import io.rollcall.join.JoinToken;
+import io.rollcall.text.PastedSecrets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -88,7 +90,7 @@ public final class GatewayClientBuilder {
      *   <li>{@code credentials}: the credentials directory. Required.
      *   <li>{@code targets}: the gateway addresses, separated by commas. Optional for an enrolled directory.
      *   <li>{@code server-name}: see {@link #serverName}.
-     *   <li>{@code join-token} and {@code kubernetes-token}: see {@link #enroll(String, Path, Path)}.
+     *   <li>{@code join-token} and {@code kubernetes-token-file}: see {@link #enroll(String, Path, Path)}.
      * </ul>
      *
      * @param settings returns the value of a setting by its name, or null if it is not set
@@ -103,10 +105,13 @@ public final class GatewayClientBuilder {
                         "credentials: missing (expected: the directory with the node's Rollcall credentials)"));
         find.apply("targets").ifPresent(list -> targets(List.of(list.split("\\s*,\\s*", -1))));
         find.apply("server-name").ifPresent(this::serverName);
-        Optional<Path> kubernetesToken = find.apply("kubernetes-token").map(Path::of);
+        Optional<Path> kubernetesToken = find.apply("kubernetes-token-file").map(Path::of);
         Optional<String> joinToken = find.apply("join-token");
         if (joinToken.isEmpty() && kubernetesToken.isPresent()) {
-            throw new IllegalArgumentException("join-token: missing (kubernetes-token is set, which requires it)");
+            throw new IllegalArgumentException("join-token: missing (kubernetes-token-file is set, which requires it)");
+        }
+        if (kubernetesToken.isPresent() && !Files.exists(kubernetesToken.get())) {
+            throw new IllegalArgumentException("kubernetes-token-file: " + PastedSecrets.NO_SUCH_FILE);
         }
         return joinToken.isPresent()
                 ? enroll(joinToken.get(), directory, new EnrollmentOptions(kubernetesToken, Optional.empty(), false))

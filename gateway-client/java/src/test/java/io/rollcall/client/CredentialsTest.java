@@ -143,8 +143,12 @@ class CredentialsTest {
         assertThatThrownBy(() -> GatewayClient.builder().settings(name -> ""))
                 .hasMessageStartingWith("credentials: missing");
         assertThatThrownBy(() ->
-                        GatewayClient.builder().settings(Map.of("credentials", "a", "kubernetes-token", "b")::get))
+                        GatewayClient.builder().settings(Map.of("credentials", "a", "kubernetes-token-file", "b")::get))
                 .hasMessageStartingWith("join-token: missing");
+        Map<String, String> pasted = Map.of("credentials", "a", "join-token", "b", "kubernetes-token-file", "eyJ.x.y");
+        assertThatThrownBy(() -> GatewayClient.builder().settings(pasted::get))
+                .hasMessageStartingWith("kubernetes-token-file: ")
+                .hasMessageNotContaining("eyJ");
         assertThatThrownBy(() -> GatewayClient.builder().settings(Map.of("credentials", "a", "join-token", "b")::get))
                 .hasMessageContaining("join token");
     }

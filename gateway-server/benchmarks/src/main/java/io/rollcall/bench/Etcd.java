@@ -109,7 +109,7 @@ final class Etcd implements WatchClient {
                 "--etcd-prefix=" + PREFIX,
                 "--etcd-ca=" + address.ca().orElseThrow(),
                 "--etcd-certificate=" + address.certificate().orElseThrow(),
-                "--etcd-key=" + address.key().orElseThrow(),
+                "--etcd-key-file=" + address.key().orElseThrow(),
                 "--cluster-lease-ttl=1m",
                 "--peer-port=0"));
         return options;

@@ -30,7 +30,7 @@ record ListBenchmark(Testbed testbed) {
 
     void measure() throws Exception {
         List<String> options = new ArrayList<>(Nodes.UNRESTRICTED);
-        options.add("--quota-buffered-bytes=1GiB");
+        options.add("--quota-connections=160000"); // Allows 1 GiB of unread replies.
         List<Target> gateways = testbed.startGateways(Nodes.DEFAULT_COUNT, options);
         List<Load> heartbeats = new ArrayList<>();
         for (Target gateway : gateways) {

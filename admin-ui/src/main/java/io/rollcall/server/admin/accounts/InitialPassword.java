@@ -31,7 +31,7 @@ public record InitialPassword(String text) {
 
     /** Reads the configured password. Returns empty if the gateway must generate a one-time password. */
     public static Optional<InitialPassword> of(GatewayConfig config) throws IOException {
-        Setting<Optional<Path>> setting = Setting.CONSOLE_ADMIN_PASSWORD;
+        Setting<Optional<Path>> setting = Setting.CONSOLE_ADMIN_PASSWORD_FILE;
         Optional<Path> file = config.get(setting);
         if (file.isEmpty()) {
             return Optional.empty();

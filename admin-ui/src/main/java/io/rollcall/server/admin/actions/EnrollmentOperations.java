@@ -31,8 +31,9 @@ public final class EnrollmentOperations {
 
     private EnrollmentOperations() {}
 
-    public static Operation<Done> createNamespace(String name, IssuanceRules settings, NamespaceSettings requested) {
-        NamespaceSettings own = requested.withInitialTimeouts();
+    public static Operation<Done> createNamespace(
+            Viewer viewer, String name, IssuanceRules settings, NamespaceSettings requested) {
+        NamespaceSettings own = viewer.facade().enrollment().withInitialTimeouts(requested);
         return Operation.withoutResult(
                 new UserAction("create-namespace", name + ": " + describe(settings, own.values())),
                 Role.ADMINISTRATOR,
@@ -126,7 +127,8 @@ public final class EnrollmentOperations {
                 + (rule == null ? "" : ", " + describe(rule));
     }
 
-    private static String describe(KubernetesRule rule) {
+    /** Describes whom a rule admits, for the audit log. */
+    public static String describe(KubernetesRule rule) {
         return "nodes " + rule.nodeIds() + " for StatefulSet " + rule.namespace() + "/" + rule.statefulSet()
                 + " with service account " + rule.serviceAccount()
                 + (rule.issuer().isEmpty() ? "" : " of " + rule.issuer() + " with keys from " + rule.jwks());

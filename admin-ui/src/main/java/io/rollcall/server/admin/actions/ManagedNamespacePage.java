@@ -42,7 +42,7 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
                     name,
                     "",
                     settings -> EnrollmentOperations.createNamespace(
-                            name, settings, NamespaceSettingsPage.submitted(ctx, Map.of())),
+                            Viewer.of(ctx), name, settings, NamespaceSettingsPage.submitted(ctx, Map.of())),
                     "/connect" + new QueryString().with("namespace", name));
         });
         routes.get(CONFIGURE, ctx -> {
@@ -110,7 +110,7 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
             return "Only an administrator of all namespaces can create and configure namespaces.";
         }
         return isNew && !viewer.facade().enrollment().isEnabled()
-                ? "This gateway has no master key, so it cannot issue credentials. Set master-key and restart the"
+                ? "This gateway has no master key, so it cannot issue credentials. Set master-key-file and restart the"
                         + " gateway, or add a namespace with your own CA to the configuration file."
                 : "";
     }

@@ -87,7 +87,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         }
     }
 
-    /** Returns the fields that differ from the current values. An empty field selects the gateway-wide value. */
+    /** Returns the fields that differ from the current values. An empty field selects the default. */
     static NamespaceSettings submitted(Context ctx, Map<String, String> current) {
         NamespaceSettings changes = NamespaceSettings.NONE;
         for (Setting<?> setting : Setting.ofNamespaces()) {
@@ -117,7 +117,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                         Setting::field,
                         setting -> value(ctx, setting, namespace.settings().values())));
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        Settings defaults = viewer.facade().enrollment().defaults();
+        Settings defaults = viewer.facade().enrollment().defaultsFor(namespace);
         List<QuotaReport> quotas = viewer.facade().reports().quotas(namespace.name());
         Model form = new Model(namespace, values, defaults, quotas, viewer.access(), csrf, refusal);
         pages.renderLive(ctx, () -> view(viewer, namespace.name()), "namespace/settings.jte", form);

@@ -6,6 +6,7 @@ import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.view.ActionRefusedException;
@@ -14,16 +15,19 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
+import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.tenant.state.KubernetesRule;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Serves the route of {@code rollcall namespace apply}, which creates or updates a namespace with an external CA. */
+/** Serves the route of {@code rollcall namespace apply}, which creates or updates a namespace of either kind. */
 public record ApplyApi(AuditedActions actions) {
 
     record Reply(String name, String result, List<String> changes) {}
@@ -66,6 +70,10 @@ public record ApplyApi(AuditedActions actions) {
             return planned;
         }
         String details = name + ": " + String.join(", ", planned.changes());
+        if (definition instanceof Managed managed && planned.changes().contains(Managed.KUBERNETES)) {
+            KubernetesRule rule = IssuanceRules.DEFAULT.with(managed).kubernetes();
+            details += " (" + (rule == null ? "no Kubernetes rule" : EnrollmentOperations.describe(rule)) + ")";
+        }
         Operation<Result> operation = new Operation<>(
                 new UserAction("apply-namespace", name, details),
                 Role.ADMINISTRATOR,

@@ -48,8 +48,8 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         JsonBody body = body(ctx, "name");
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
 
-        Operation<?> creation =
-                EnrollmentOperations.createNamespace(name, settings(body, IssuanceRules.DEFAULT), own(body));
+        Operation<?> creation = EnrollmentOperations.createNamespace(
+                Viewer.of(ctx), name, settings(body, IssuanceRules.DEFAULT), own(body));
         actions.requireRole(ctx, creation);
         EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
         // Only the given settings are compared, because the same script may go on to configure others.

@@ -115,6 +115,7 @@ public record NamespaceApi(Clock clock) {
 
     private static JsonObject quota(QuotaReport usage) {
         return new JsonObject()
+                .put("resource", usage.resource())
                 .put("quota", usage.setting())
                 .put("used", usage.used().isPresent() ? usage.used().getAsLong() : null)
                 .put("value", usage.limit());

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.backend;
 import com.google.common.collect.Lists;
 import io.rollcall.server.access.admission.OpenCalls;
 import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
@@ -31,6 +32,7 @@ public record QuotaUsage(
 
     public List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
         OpenCalls.Usage use = calls.apply(namespace);
+        Quotas limits = quotas.of(namespace);
         Rows rows = new Rows(quotas.effective(namespace));
         List<QuotaReport> reports = Lists.newArrayList(
                 rows.count("live nodes", Setting.QUOTA_NODES, state.liveCount()),
@@ -40,10 +42,10 @@ public record QuotaUsage(
                         state.endedSessions().byNode().size()),
                 rows.bytes("metadata", Setting.QUOTA_METADATA, state.detailBytes()),
                 rows.count("connections", Setting.QUOTA_CONNECTIONS, connections.applyAsInt(namespace)),
-                rows.count("watches", Setting.QUOTA_WATCHERS, watchers.applyAsInt(namespace)),
-                rows.count("open calls", Setting.QUOTA_CALLS, use.calls()),
-                rows.bytes("call memory", Setting.QUOTA_CALL_MEMORY, use.heldBytes()),
-                rows.bytes("buffered responses", Setting.QUOTA_BUFFERED_BYTES, use.bufferedBytes()),
+                derived("watches", watchers.applyAsInt(namespace), limits.watchers(), false),
+                derived("open calls", use.calls(), limits.calls(), false),
+                derived("call memory", use.heldBytes(), limits.callMemory(), true),
+                derived("buffered responses", use.bufferedBytes(), limits.bufferedBytes(), true),
                 rows.rate("writes per second", Setting.QUOTA_WRITE_RATE),
                 rows.rate("writes per second per node", Setting.QUOTA_NODE_WRITE_RATE),
                 rows.rate("reads per second", Setting.QUOTA_READ_RATE));
@@ -58,6 +60,10 @@ public record QuotaUsage(
                                 usage.limit(),
                                 false)));
         return reports;
+    }
+
+    private static QuotaReport derived(String label, long used, long limit, boolean isBytes) {
+        return new QuotaReport(label, Setting.QUOTA_CONNECTIONS.name(), OptionalLong.of(used), limit, isBytes);
     }
 
     /** Builds the table rows for one namespace. */

@@ -52,8 +52,8 @@ public final class OidcConfigReader {
     }
 
     private static String secret(GatewayConfig config) throws IOException {
-        Optional<Path> file = config.get(Setting.OIDC_CLIENT_SECRET);
-        return file.isPresent() ? SmallFile.secret(Setting.OIDC_CLIENT_SECRET.name(), file.get()) : "";
+        Optional<Path> file = config.get(Setting.OIDC_CLIENT_SECRET_FILE);
+        return file.isPresent() ? SmallFile.secret(Setting.OIDC_CLIENT_SECRET_FILE.name(), file.get()) : "";
     }
 
     private static GroupRoles.Rule rule(RoleMapping mapping) {

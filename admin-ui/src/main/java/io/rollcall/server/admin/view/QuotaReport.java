@@ -6,7 +6,7 @@ import java.util.OptionalLong;
  * A quota and its usage.
  *
  * @param resource the limited resource, such as {@code live nodes}
- * @param setting the name of the quota's setting
+ * @param setting the name of the setting that determines the limit
  * @param used the amount in use, or empty for a rate limit
  * @param limit the limit in effect
  * @param isBytes whether the amounts are in bytes

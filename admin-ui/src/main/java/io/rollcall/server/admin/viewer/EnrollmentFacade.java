@@ -61,9 +61,21 @@ public final class EnrollmentFacade {
         return enrollment.issuing().isPresent();
     }
 
-    /** Returns the settings that a namespace has unless it sets others. */
+    /** Returns the gateway-wide values, which apply where a namespace's record has none. */
     public Settings defaults() {
         return enrollment.editor().defaults();
+    }
+
+    /** Returns the settings that a new namespace of the same kind gets. */
+    public Settings defaultsFor(NamespaceRecord namespace) {
+        return namespace.issued() == null
+                ? defaults()
+                : withInitialTimeouts(NamespaceSettings.NONE).over(defaults());
+    }
+
+    /** See {@link NamespaceEditor#withInitialTimeouts}. */
+    public NamespaceSettings withInitialTimeouts(NamespaceSettings requested) {
+        return enrollment.editor().withInitialTimeouts(requested);
     }
 
     /** Returns the record of a served namespace. */
@@ -101,7 +113,7 @@ public final class EnrollmentFacade {
                     && record(name)
                             .filter(found -> found.source() == NamespaceRecord.Source.API)
                             .filter(found ->
-                                    found.settings().merge(own, defaults()).equals(found.settings()))
+                                    enrollment.editor().merge(found, own).equals(found.settings()))
                             .filter(found -> issuing == null
                                     || (found.issued() != null
                                             && issuing.apply(found.issued().settings())
@@ -118,9 +130,21 @@ public final class EnrollmentFacade {
             throws IOException, ActionRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         try {
-            return enrollment
-                    .editor()
-                    .apply(actor.administrator(), definition, trustOnly, last, deleter::requireAvailable);
+            NamespaceEditor editor = enrollment.editor();
+            if (definition instanceof NamespaceDefinition.External external) {
+                return editor.apply(actor.administrator(), external, trustOnly, last, deleter::requireAvailable);
+            }
+            NamespaceEditor.Result result = editor.applyManaged(
+                    actor.administrator(),
+                    (NamespaceDefinition.Managed) definition,
+                    trustOnly,
+                    last,
+                    deleter::requireUnused,
+                    enrollment::requireUsable);
+            if (last == NamespaceEditor.Step.STORE) {
+                enrollment.applyChanges();
+            }
+            return result;
         } catch (ChangeRefusedException | IllegalArgumentException e) {
             throw refusal(e);
         }
@@ -156,7 +180,7 @@ public final class EnrollmentFacade {
         enrollment.applyChanges();
     }
 
-    private void requireUsableRule(IssuanceRules previous, IssuanceRules settings) throws ChangeRefusedException {
+    private void requireUsableRule(IssuanceRules previous, IssuanceRules settings) {
         KubernetesRule rule = settings.kubernetes();
         if (rule != null && !rule.equals(previous.kubernetes())) {
             enrollment.requireUsable(rule);

@@ -85,14 +85,15 @@ paths:
     put:
       operationId: applyNamespace
       tags: [namespaces]
-      summary: Create or update a namespace with an external CA
+      summary: Create or update a namespace
       description: >-
-        Replaces the namespace's trust. Settings that the definition omits keep their values. Invalid trust, an older
-        CRL, and a managed or imported namespace are refused with 409. The body may have 9 MiB. Requires an
+        A definition with `managed: true` declares a managed namespace, whose CA is never replaced. Any other
+        replaces the namespace's trust. Settings that the definition omits keep their values. Invalid trust, an older
+        CRL, a change of kind and an imported namespace are refused with 409. The body may have 9 MiB. Requires an
         administrator of all namespaces.
       parameters:
         - {name: dry_run, in: query, schema: {type: boolean}, description: Validates and changes nothing.}
-        - {name: trust_only, in: query, schema: {type: boolean}, description: Changes no setting and creates nothing.}
+        - {name: trust_only, in: query, schema: {type: boolean}, description: Changes only trust and the Kubernetes rule. Creates nothing.}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceDefinition"}}}
@@ -840,17 +841,13 @@ components:
       description: The timeouts, bootstrap policy and quotas in effect, in the syntax of the configuration file.
     SettingChanges:
       type: object
-      description: Values as in the configuration file, such as 30s or 16MiB. "default" selects the gateway-wide value.
+      description: Values as in the configuration file, such as 30s or 16MiB. "default" selects what a new namespace of the same kind gets.
       properties:
         heartbeat_interval: {type: string}
         node_timeout: {type: string}
         quota_nodes: {type: string}
-        quota_watchers: {type: string}
         quota_connections: {type: string}
         quota_node_ids: {type: string}
-        quota_calls: {type: string}
-        quota_call_memory: {type: string}
-        quota_buffered_bytes: {type: string}
         quota_metadata: {type: string}
         quota_write_rate: {type: string}
         quota_read_rate: {type: string}
@@ -1183,9 +1180,10 @@ components:
         quotas: {type: array, items: {$ref: "#/components/schemas/Quota"}}
     Quota:
       type: object
-      required: [quota, used, value]
+      required: [resource, quota, used, value]
       properties:
-        quota: {type: string}
+        resource: {type: string, description: "What is limited, such as live nodes or watches."}
+        quota: {type: string, description: The setting that determines the limit.}
         used: {type: [integer, "null"], format: int64, description: Null for a rate limit.}
         value: {type: integer, format: int64, description: The limit in effect. Sizes are in bytes.}
     TargetGroup:

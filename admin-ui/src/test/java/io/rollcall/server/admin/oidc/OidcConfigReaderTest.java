@@ -76,8 +76,8 @@ class OidcConfigReaderTest {
         Path nothing = Files.writeString(dir.resolve("nothing.pem"), "nothing");
         assertThatThrownBy(() -> issuer("oidc-issuer", ISSUER, "oidc-ca", nothing.toString()))
                 .hasMessageStartingWith("oidc-ca: " + nothing + " contains no certificate");
-        assertThatThrownBy(() -> issuer("oidc-issuer", ISSUER, "oidc-client-secret", missing.toString()))
-                .hasMessageStartingWith("oidc-client-secret: " + missing);
+        assertThatThrownBy(() -> issuer("oidc-issuer", ISSUER, "oidc-client-secret-file", missing.toString()))
+                .hasMessageStartingWith("oidc-client-secret-file: the file cannot be read");
         assertThatThrownBy(() -> issuer("oidc-issuer", "http://localhost:8180/realms/office", "oidc-ca", "ca.pem"))
                 .hasMessageEndingWith("ca.pem' (allowed only if oidc-issuer is an https URL)");
     }

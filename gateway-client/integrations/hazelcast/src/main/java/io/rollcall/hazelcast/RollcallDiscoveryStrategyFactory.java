@@ -22,7 +22,7 @@ public final class RollcallDiscoveryStrategyFactory implements DiscoveryStrategy
     /** Declares every setting as optional, because the Rollcall client validates them with more helpful messages. */
     @Override
     public Collection<PropertyDefinition> getConfigurationProperties() {
-        return Stream.of("credentials", "targets", "server-name", "join-token", "kubernetes-token", "exit-jvm")
+        return Stream.of("credentials", "targets", "server-name", "join-token", "kubernetes-token-file", "exit-jvm")
                 .<PropertyDefinition>map(name -> new SimplePropertyDefinition(name, true, PropertyTypeConverter.STRING))
                 .toList();
     }

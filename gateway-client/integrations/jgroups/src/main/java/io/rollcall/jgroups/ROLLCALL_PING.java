@@ -65,7 +65,7 @@ public final class ROLLCALL_PING extends Discovery {
     @Property(name = "server_name", description = "The name to expect in the gateway's certificate")
     private @Nullable String serverName;
 
-    @Property(name = "kubernetes_token", description = "The file with the pod's service account token")
+    @Property(name = "kubernetes_token_file", description = "The file with the pod's service account token")
     private @Nullable String kubernetesToken;
 
     @Property(name = "exit_jvm", description = "Whether the JVM exits with code 1 when the node must leave its cluster")
@@ -132,7 +132,7 @@ public final class ROLLCALL_PING extends Discovery {
         settings.put("targets", targets);
         settings.put("server-name", serverName);
         settings.put("join-token", secret);
-        settings.put("kubernetes-token", kubernetesToken);
+        settings.put("kubernetes-token-file", kubernetesToken);
         return GatewayClient.builder().settings(settings::get);
     }
 

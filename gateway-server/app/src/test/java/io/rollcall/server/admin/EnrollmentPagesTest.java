@@ -147,7 +147,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "value=\"0-7\"",
                 "/keys\"");
         assertResponse(admin.get("/create-namespace"), 200, "Do not choose it for a cluster with disks");
-        assertResponse(admin.get(TOKENS), 200, "--kubernetes-token FILE", "rollcall/alpha");
+        assertResponse(admin.get(TOKENS), 200, "--kubernetes-token-file FILE", "rollcall/alpha");
         assertThat(admin.get("/namespaces").body()).contains("alpha</a> <span class=\"tag\">managed", "files</a></th>");
         assertResponse(admin.get(PAGE), 200, TOKENS, SETTINGS, PAGE + "/events");
         assertThat(admin.get("/namespaces/files").body())

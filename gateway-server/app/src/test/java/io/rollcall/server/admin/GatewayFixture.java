@@ -117,7 +117,7 @@ public final class GatewayFixture implements AutoCloseable {
         Map<String, String> settings = new HashMap<>(Map.of("store", "memory", "port", "0", "console-port", "0"));
         settings.put("data-dir", data.toString());
         settings.put("tls-certificate", certificates.chain().toString());
-        settings.put("tls-key", certificates.key().toString());
+        settings.put("tls-key-file", certificates.key().toString());
         settings.put("heartbeat-interval", "5s");
         settings.put("node-timeout", "15s");
         settings.put("suspect-after", "10s");
@@ -248,7 +248,7 @@ public final class GatewayFixture implements AutoCloseable {
         return Map.of(
                 "oidc-issuer",
                 provider.address().toString(),
-                "oidc-client-secret",
+                "oidc-client-secret-file",
                 secret.toString(),
                 "oidc-scopes",
                 "profile,groups",

@@ -52,17 +52,38 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         assertThat(put("shop")).contains("'result':'created'");
         assertThat(put("shop")).isEqualTo("200 {'name':'shop','result':'unchanged','changes':[]}");
 
-        definition.putObject("quotas").put("watchers", 6);
+        definition.putObject("quotas").put("connections", 6);
         setCrl(1, 0);
         assertThat(put("shop?trust_only=true")).contains("'result':'updated','changes':['crl']");
-        assertThat(put("shop")).contains("'changes':['quotas.watchers']");
-        assertThat(send(admin, "GET", "shop", "")).contains("'quota_nodes':'5'", "'quota_watchers':'6'");
+        assertThat(put("shop")).contains("'changes':['quotas.connections']");
+        assertThat(send(admin, "GET", "shop", "")).contains("'quota_nodes':'5'", "'quota_connections':'6'");
         assertThat(fixture.audit.entries())
                 .filteredOn(entry -> entry.contains("apply-namespace"))
                 .hasSize(3)
                 .last()
                 .asString()
-                .endsWith("shop: quotas.watchers");
+                .endsWith("shop: quotas.connections");
+    }
+
+    @Test
+    void aWatch_updatesOnlyTheRuleOfAManagedNamespace_andCreatesNone() {
+        definition.removeAll().put("managed", true);
+        assertThat(put("shop?trust_only=true")).startsWith("404");
+        assertThat(put("shop")).contains("'result':'created'");
+
+        definition.put("node-timeout", "1m").put("credential-lifetime", "1h");
+        definition
+                .putObject("kubernetes")
+                .put("namespace", "db")
+                .put("service-account", "raft")
+                .put("stateful-set", "raft")
+                .put("node-ids", "1-5")
+                .put("issuer", "pods")
+                .put("jwks", "https://localhost:1");
+        assertThat(put("shop?trust_only=true")).contains("'changes':['kubernetes']");
+        assertThat(fixture.audit.entries())
+                .anyMatch(entry -> entry.contains("shop: kubernetes (nodes 1-5 for StatefulSet db/raft"));
+        assertThat(put("shop")).contains("'changes':['credential-lifetime','node-timeout']");
     }
 
     @Test
@@ -120,15 +141,15 @@ class NamespaceChangesTest extends GatewayConsoleTest {
     }
 
     @Test
-    void aCreatedNamespace_hasShortTimeouts_unlessOthersAreRequested() throws IOException {
+    void aCreatedNamespace_hasTheGatewaysExplicitTimeouts_unlessOthersAreRequested() throws IOException {
         fixture.submit("/create-namespace", Map.of("name", "form", "lifetime", "1h"));
         send(admin, "POST", "", "{'name': 'api'}");
         send(admin, "POST", "", "{'name': 'slow', 'node_timeout': '1m'}");
         send(admin, "POST", "", "{'name': 'wide', 'node_timeout': 'default', 'heartbeat_interval': 'default'}");
         put("shop");
 
-        assertThat(send(admin, "GET", "form", "")).contains("'heartbeat_interval':5.0,'node_timeout':30.0");
-        assertThat(send(admin, "GET", "api", "")).contains("'heartbeat_interval':5.0,'node_timeout':30.0");
+        assertThat(send(admin, "GET", "form", "")).contains("'heartbeat_interval':5.0,'node_timeout':15.0");
+        assertThat(send(admin, "GET", "api", "")).contains("'heartbeat_interval':5.0,'node_timeout':15.0");
         assertThat(send(admin, "GET", "slow", "")).contains("'heartbeat_interval':5.0,'node_timeout':60.0");
         assertThat(send(admin, "GET", "wide", "")).contains("'node_timeout':15.0");
         assertThat(send(admin, "GET", "shop", "")).contains("'node_timeout':15.0");

@@ -354,6 +354,6 @@ class PagesTest extends GatewayConsoleTest {
         return GatewayFixture.with(
                 Files.createTempDirectory(directory, "other"),
                 namespaces(),
-                Map.of("tls-certificate", chain.toString(), "tls-key", key.toString()));
+                Map.of("tls-certificate", chain.toString(), "tls-key-file", key.toString()));
     }
 }

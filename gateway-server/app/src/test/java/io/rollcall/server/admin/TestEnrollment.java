@@ -32,7 +32,7 @@ public record TestEnrollment(GatewayFixture fixture) {
             Files.writeString(key, MasterKey.generate(new SecureRandom()));
         }
         return Map.of(
-                "master-key",
+                "master-key-file",
                 key.toString(),
                 "enroll-port",
                 "0",
@@ -43,10 +43,7 @@ public record TestEnrollment(GatewayFixture fixture) {
     }
 
     public void create(String name) throws IOException {
-        // The fixture's nodes have the gateway-wide timeouts. With others, a sweep would change each node.
-        fixture.submit(
-                "/create-namespace",
-                Map.of("name", name, "lifetime", "1h", "heartbeat_interval", "default", "node_timeout", "default"));
+        fixture.submit("/create-namespace", Map.of("name", name, "lifetime", "1h"));
     }
 
     public void configure(String name, IssuanceRules settings) {

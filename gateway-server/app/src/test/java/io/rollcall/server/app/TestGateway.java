@@ -76,7 +76,7 @@ public final class TestGateway implements AutoCloseable {
                         .editor()
                         .apply(
                                 new Administrator("test", List.of()),
-                                new NamespaceDefinition(namespace.trustOnDisk(), NamespaceSettings.NONE),
+                                new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE),
                                 false,
                                 NamespaceEditor.Step.STORE,
                                 name -> List.of());

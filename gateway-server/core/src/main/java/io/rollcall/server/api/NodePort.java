@@ -71,7 +71,13 @@ public final class NodePort implements AutoCloseable {
         base.threads().repeat(memory::check, Duration.ofSeconds(5));
         connections = access.connections();
         admission = new AdmissionInterceptor(
-                new MethodTraffic(), quotas, registry::runtime, ticker, random, config.get(Setting.MAX_HEADER_SIZE));
+                new MethodTraffic(),
+                quotas::of,
+                quotas.budget(),
+                registry::runtime,
+                ticker,
+                random,
+                config.get(Setting.MAX_HEADER_SIZE));
         RefusalThrottle refusals = new RefusalThrottle(NodePort::tenant, ticker, base.threads().timers);
         sockets = SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), audit.access(), ticker);

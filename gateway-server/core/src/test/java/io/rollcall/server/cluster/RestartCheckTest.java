@@ -54,11 +54,15 @@ class RestartCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"peer-ca", "peer-crl", "peer-certificate", "peer-key", "etcd-ca", "etcd-login"})
+    @ValueSource(strings = {"peer-ca", "peer-crl", "peer-certificate", "peer-key-file", "etcd-ca", "etcd-login-file"})
     void i3_aMissingFile_isRefused(String setting) {
         assertThatThrownBy(() -> reload(setting, dir.resolve("missing").toString()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll(dir.resolve("missing").toString(), "cannot be read");
+                .hasMessageContainingAll(
+                        setting.endsWith("-file")
+                                ? setting
+                                : dir.resolve("missing").toString(),
+                        "cannot be read");
     }
 
     @Test

@@ -122,7 +122,7 @@ public final class EmbeddedGateway {
         GatewayConfig source = new ConfigSource(file, Map.of(Setting.BOOTSTRAP_POLICY.name(), policy)).read();
         try {
             for (NamespaceConfig namespace : source.namespaces()) {
-                NamespaceDefinition definition = new NamespaceDefinition(
+                NamespaceDefinition definition = new NamespaceDefinition.External(
                         namespace.trustOnDisk(), source.ownSettings().get(namespace.name()));
                 enrollment().applyNamespace(EnrollingGateway.ADMIN, definition, false, NamespaceEditor.Step.STORE);
             }

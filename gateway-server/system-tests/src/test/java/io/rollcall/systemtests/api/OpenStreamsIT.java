@@ -115,8 +115,7 @@ class OpenStreamsIT {
 
     @BeforeAll
     void startSmallQuotaGateway() throws Exception {
-        smallQuotaGateway =
-                start(dir.resolve("small"), "--quota-call-memory", "1MiB", "--quota-buffered-bytes", "1MiB");
+        smallQuotaGateway = start(dir.resolve("small"), "--quota-connections", "1000");
     }
 
     @AfterAll
@@ -228,7 +227,8 @@ class OpenStreamsIT {
     private int fillQuota(Kind kind, MemberChannel other, long directBefore) throws Exception {
         int stillOpen;
         try (HeldStreams streams = new HeldStreams(smallQuotaGateway, attacker(smallQuotaGateway))) {
-            streams.open(streamSpec(kind, smallQuotaGateway), 400);
+            // Far fewer of the large registrations fill the quota.
+            streams.open(streamSpec(kind, smallQuotaGateway), kind == Kind.UNFINISHED_REGISTRATION ? 400 : 3_000);
             if (kind == Kind.KEEP_ALIVE_UNREAD) {
                 streams.sendOnAll(heartbeatMessages(100));
             }
@@ -245,7 +245,7 @@ class OpenStreamsIT {
                     kind, stillOpen, streams.opened(), direct >> 10, streams.closeReasons());
             // Use checkState so that the test fails immediately. The caller catches AssertionError and would retry this
             // method.
-            checkState(direct < 16 * MIB, "%s bytes of direct memory are in use, for a quota of 1 MiB", direct);
+            checkState(direct < 16 * MIB, "%s bytes of direct memory are in use, for a quota of 6.4 MiB", direct);
         }
         await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(smallQuotaGateway))
                 .contains("rollcall_connections{namespace=\"alpha\"} 0.0"));

@@ -82,7 +82,7 @@ class AdvertisedAddressIT {
             Credential own = first.certs().serverIssuer().certificate(DevCerts.peer("other"));
             String certificate =
                     "--peer-certificate=" + Files.writeString(dir.resolve("cert.pem"), own.certificatePem());
-            String key = "--peer-key=" + Files.writeString(dir.resolve("key.pem"), own.keyPem());
+            String key = "--peer-key-file=" + Files.writeString(dir.resolve("key.pem"), own.keyPem());
             try (InProcessGateway other =
                     second(first, dir, behind(nat), certificate, key).start()) {
                 first.awaitLogged("but that address leads to spiffe://rollcall.dev/ns/gateway/gateway/dev");

@@ -451,7 +451,7 @@ class AnyGatewayIT {
             write(issuer.certificate(DevCerts.peer("other")), dir);
             String[] options = {
                 "--peer-certificate=" + dir.resolve("cert.pem"),
-                "--peer-key=" + dir.resolve("key.pem"),
+                "--peer-key-file=" + dir.resolve("key.pem"),
                 "--peer-crl=" + crl
             };
             try (InProcessGateway other = second(first, dir, options).start();

@@ -67,7 +67,7 @@ class EtcdAccessIT {
             options.addAll(List.of(
                     "--etcd-certificate",
                     tls.clientCertificate().toString(),
-                    "--etcd-key",
+                    "--etcd-key-file",
                     inSec1Format(tls.clientKey()).toString()));
 
             etcd.ctl("user", "add", "root:test-password");
@@ -78,7 +78,7 @@ class EtcdAccessIT {
             etcd.ctl("user", "grant-role", "rollcall", "rollcall");
             etcd.ctl("auth", "enable");
             Path login = dir.resolve("login");
-            options.addAll(List.of("--etcd-login", login.toString()));
+            options.addAll(List.of("--etcd-login-file", login.toString()));
             Files.writeString(login, "rollcall:wrong\n");
             assertThatThrownBy(() -> InProcessGateway.start(dir.resolve("a"), options.toArray(String[]::new))
                             .close())
@@ -157,7 +157,7 @@ class EtcdAccessIT {
                 "--etcd-endpoints", host + ":" + etcd.addresses().get(0).port(),
                 "--etcd-ca", ca.toString(),
                 "--etcd-certificate", tls.clientCertificate().toString(),
-                "--etcd-key", tls.clientKey().toString()
+                "--etcd-key-file", tls.clientKey().toString()
             };
             try (ChildProcess refused =
                     jvm.run(GatewayPair.first(dir, via.apply("etcd_2")).arguments())) {

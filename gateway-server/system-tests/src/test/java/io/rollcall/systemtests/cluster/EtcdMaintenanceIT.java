@@ -258,7 +258,7 @@ class EtcdMaintenanceIT {
     /** Returns the command-line arguments that point a maintenance script at the given gateway's etcd. */
     private static Object[] arguments(GatewayBuilder gateway, Path... file) {
         // These commands open no peer port, so they must work without its credentials.
-        List<String> noPeers = List.of("--peer-certificate=", "--peer-key=", "--peer-ca=");
+        List<String> noPeers = List.of("--peer-certificate=", "--peer-key-file=", "--peer-ca=");
         return Stream.of(List.of(file), gateway.arguments(), noPeers)
                 .flatMap(List::stream)
                 .toArray();

@@ -63,8 +63,9 @@ class LargeFleetIT {
     void createFiles() throws IOException {
         files = new TenantFiles(dir);
         files.certs.issue(NodeRange.of("alpha", 1, NODES));
-        Map<String, String> timeouts =
-                NamespaceSettings.NONE.withInitialTimeouts().values();
+        Map<String, String> timeouts = NamespaceSettings.NONE
+                .withInitialTimeouts(NamespaceSettings.NONE)
+                .values();
         TenantFiles.write(
                 files.yaml,
                 files.withAlphaSetting(

@@ -266,7 +266,7 @@ class StaleGatewayIT {
         Credential peer = certs.serverIssuer().certificate(DevCerts.peer("standby"));
         return new String[] {
             "--peer-certificate=" + Files.writeString(dir.resolve("peer-cert.pem"), peer.certificatePem()),
-            "--peer-key=" + Files.writeString(dir.resolve("peer-key.pem"), peer.keyPem())
+            "--peer-key-file=" + Files.writeString(dir.resolve("peer-key.pem"), peer.keyPem())
         };
     }
 

@@ -48,7 +48,8 @@ class ConsoleCertificateIT {
             String original = Files.readString(config);
 
             X509Certificate first = issue(Duration.ofDays(90));
-            Files.writeString(config, original + "console-certificate: %1$s\nconsole-key: %1$s\n".formatted(file()));
+            Files.writeString(
+                    config, original + "console-certificate: %1$s\nconsole-key-file: %1$s\n".formatted(file()));
             awaitPresented(gateway, first);
             assertThat(presented(gateway, gateway.consoleUrl(), "A.Example.org"))
                     .isEqualTo(first);
@@ -59,7 +60,7 @@ class ConsoleCertificateIT {
 
             Files.writeString(file(), "");
             gateway.sendSighup();
-            gateway.awaitLogged("console-certificate or console-key cannot be used");
+            gateway.awaitLogged("console-certificate or console-key-file cannot be used");
             awaitPresented(gateway, first);
 
             awaitPresented(gateway, issue(Duration.ofHours(1)));
@@ -102,7 +103,7 @@ class ConsoleCertificateIT {
     }
 
     private GatewayBuilder configured() {
-        return GatewayBuilder.in(dir).options("--console-certificate=" + file(), "--console-key=" + file());
+        return GatewayBuilder.in(dir).options("--console-certificate=" + file(), "--console-key-file=" + file());
     }
 
     private Path file() {

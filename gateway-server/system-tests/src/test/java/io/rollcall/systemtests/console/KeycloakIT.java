@@ -95,7 +95,7 @@ class KeycloakIT {
                 "--oidc-issuer=" + issuer,
                 "--oidc-ca=" + ca,
                 "--oidc-client-id=" + clientId,
-                "--oidc-client-secret=" + secret,
+                "--oidc-client-secret-file=" + secret,
                 "--oidc-groups-claim=" + claim,
                 "--oidc-roles=\"developers, EMEA\"=operator:alpha, auditor=viewer:beta");
     }

@@ -262,7 +262,8 @@ class EnrollCommandIT {
         String text = token.format();
         assertThat(run(USAGE, "enroll")).contains("missing join token");
         assertThat(run(USAGE, "enroll", text.substring(0, text.length() - 1))).contains("incomplete or damaged");
-        assertThat(run(USAGE, "enroll", text, "--kubernetes-token", "token")).contains("cannot be combined");
+        assertThat(run(USAGE, "enroll", text, "--kubernetes-token-file", "/dev/null"))
+                .contains("cannot be combined");
         JoinToken forPods = new JoinToken(token.addresses(), namespace, token.pin(), Optional.empty());
         assertThat(run(USAGE, "enroll", forPods.format())).contains("requires a service account token");
         assertThat(node).doesNotExist();

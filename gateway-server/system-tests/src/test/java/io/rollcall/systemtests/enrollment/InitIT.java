@@ -110,7 +110,7 @@ class InitIT {
                 dir.resolve("a/ca-key.pem"),
                 GatewayCa.generate(Clock.systemUTC()).keyPem());
         CommandResult invalid = CommandResult.run(check.toArray());
-        assertThat(invalid.out()).contains("- master-key: ", "- tls-ca-key: ");
+        assertThat(invalid.out()).contains("- master-key-file: ", "- tls-ca-key-file: ");
         assertThat(invalid.exit()).isEqualTo(1);
     }
 
@@ -219,7 +219,7 @@ class InitIT {
         CertificateAuthority publicCa = CertificateAuthority.of(replaceCa(), Clock.systemUTC());
         Credential server = publicCa.certificate(CertificateSpec.server("CN=public"));
         Path file = Files.writeString(dir.resolve("a/public.pem"), server.certificatePem() + server.keyPem());
-        builder.options("--tls-certificate=" + file, "--tls-key=" + file);
+        builder.options("--tls-certificate=" + file, "--tls-key-file=" + file);
         Path config = dir.resolve("a/gateway.yaml");
         String yaml = Files.readString(config);
 

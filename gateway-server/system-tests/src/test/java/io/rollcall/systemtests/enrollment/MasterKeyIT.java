@@ -38,7 +38,7 @@ class MasterKeyIT {
     @Test
     @Tag("long")
     void i4_anOwnerWithTheWrongMasterKey_servesANamespaceThroughAnotherGateway() throws Exception {
-        String wrongKey = "--master-key=" + EnrollingGateway.masterKey(dir.resolve("other.key"));
+        String wrongKey = "--master-key-file=" + EnrollingGateway.masterKey(dir.resolve("other.key"));
         try (InProcessGateway owner = clustered("a").options(wrongKey).start();
                 InProcessGateway standby = clustered("b").certs(owner.certs()).start();
                 Tenant tenant = new Tenant(standby, "shop")) {
@@ -90,7 +90,7 @@ class MasterKeyIT {
         Files.move(dir.resolve("a/data"), dir.resolve("a/old-data"));
         assertThat(backups(dir.resolve("a/data")).restore(backup)).contains("need the master key");
 
-        original.options("--master-key=" + EnrollingGateway.masterKey(dir.resolve("other.key")));
+        original.options("--master-key-file=" + EnrollingGateway.masterKey(dir.resolve("other.key")));
         try (EnrollingGateway admin = EnrollingGateway.start(original)) {
             InProcessGateway gateway = admin.gateway();
             gateway.awaitLogged("the master key does not decrypt the CAs of these managed namespaces: " + namespace);
@@ -121,7 +121,7 @@ class MasterKeyIT {
                         .options("--store", "sqlite")
                         .start());
                 MemberChannel node = credentials.connect(withoutKey.gateway())) {
-            withoutKey.gateway().awaitLogged("master-key is not set, but these managed namespaces exist");
+            withoutKey.gateway().awaitLogged("master-key-file is not set, but these managed namespaces exist");
             assertThat(NodeCalls.listed(node)).containsExactly(1);
             assertThatThrownBy(() -> withoutKey.token(namespace, 1))
                     .hasMessageContaining("this gateway has no master key");

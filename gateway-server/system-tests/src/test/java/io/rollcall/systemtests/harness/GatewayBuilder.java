@@ -182,7 +182,8 @@ public final class GatewayBuilder {
         }
         if (hasEnrollment) {
             arguments.addAll(List.of(
-                    "--master-key=" + EnrollingGateway.masterKey(certs.dir().resolve("master.key")),
+                    "--master-key-file="
+                            + EnrollingGateway.masterKey(certs.dir().resolve("master.key")),
                     "--tls-ca=" + certs.dir().resolve("gateway/ca.pem"),
                     "--public-addresses=localhost",
                     "--enroll-port=" + TestPorts.reserve()));

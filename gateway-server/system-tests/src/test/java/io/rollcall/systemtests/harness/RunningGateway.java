@@ -90,7 +90,7 @@ public abstract class RunningGateway implements AutoCloseable {
 
     /** Returns the {@code host:port} of the enrollment port, which {@link GatewayBuilder#enrollment} enables. */
     public String enrollAddress() {
-        return Objects.requireNonNull(enrollAddress, "the gateway was started without --master-key");
+        return Objects.requireNonNull(enrollAddress, "the gateway was started without --master-key-file");
     }
 
     /**

@@ -577,7 +577,7 @@ class CommandLineIT {
         String ca = gateway.certs().dir().resolve("gateway/ca.pem").toString();
         List<String> arguments = new ArrayList<>(List.of("doctor", "--target", gateway.target(), "--timeout", "60s"));
         for (Map.Entry<String, String> option : Map.of(
-                        "--cert", "cert.pem", "--key", "key.pem", "--token-file", "token.jwt")
+                        "--cert", "cert.pem", "--key-file", "key.pem", "--token-file", "token.jwt")
                 .entrySet()) {
             Path renamed = Files.copy(node.resolve(option.getValue()), testDir.resolve("my-" + option.getValue()));
             arguments.addAll(List.of(option.getKey(), renamed.toString()));

@@ -110,15 +110,15 @@ class CheckConfigIT {
                 row(
                         Effect.INVALID_SETTINGS,
                         "is reserved",
-                        options("--console-admin-password=@../data/console-admin-password")),
+                        options("--console-admin-password-file=@../data/console-admin-password")),
                 row(Effect.NO_START, "is a file", options("--data-dir=@junk")),
-                row(Effect.NO_START, "does not belong", options("--tls-key=@alpha/node-1/key.pem")),
+                row(Effect.NO_START, "does not belong", options("--tls-key-file=@alpha/node-1/key.pem")),
                 row(Effect.NO_START, "alpha/ca.pem", options("--dev=false")),
-                row(Effect.NO_START, "a usable token", options("--metrics-token=@junk")),
+                row(Effect.NO_START, "a usable token", options("--metrics-token-file=@junk")),
                 row(
                         Effect.NO_START,
-                        "peer-certificate, peer-key, peer-ca: missing (store is etcd",
-                        options(ETCD + "--peer-certificate= --peer-key= --peer-ca=")),
+                        "peer-certificate, peer-key-file, peer-ca: missing (store is etcd",
+                        options(ETCD + "--peer-certificate= --peer-key-file= --peer-ca=")),
                 row(Effect.NO_START, "etcd-ca", options(ETCD + "--etcd-ca=@junk")),
                 row(Effect.ALPHA_NOT_SERVED, "not a JWK set", file("alpha/jwks.json", "[]")));
     }
@@ -127,27 +127,27 @@ class CheckConfigIT {
         String oidc = "--oidc-issuer=https://localhost:1 ";
         return Stream.of(
                 row(Effect.NO_START, "server certificate", file("gateway/cert.pem", "")),
-                row(Effect.NO_START, "server key", options("--tls-key=@missing")),
-                row(Effect.NO_START, "12 to 200", options("--console-admin-password=@junk")),
-                row(Effect.NO_START, "cannot be read", options("--console-admin-password=@missing")),
+                row(Effect.NO_START, "tls-key-file", options("--tls-key-file=@missing")),
+                row(Effect.NO_START, "12 to 200", options("--console-admin-password-file=@junk")),
+                row(Effect.NO_START, "cannot be read", options("--console-admin-password-file=@missing")),
                 row(Effect.NO_START, "one line", test -> {
                     file("lines", "the first line\nand another").apply(test);
-                    options("--console-admin-password=@lines").apply(test);
+                    options("--console-admin-password-file=@lines").apply(test);
                 }),
                 row(Effect.NO_START, "oidc-ca", options(oidc + "--oidc-ca=@junk")),
-                row(Effect.NO_START, "oidc-client-secret", options(oidc + "--oidc-client-secret=@missing")),
+                row(Effect.NO_START, "oidc-client-secret-file", options(oidc + "--oidc-client-secret-file=@missing")),
                 row(
                         Effect.NO_START,
-                        "etcd-key",
+                        "etcd-key-file",
                         options(ETCD + "--etcd-ca=@gateway/ca.pem --etcd-certificate=@gateway/cert.pem"
-                                + " --etcd-key=@alpha/node-1/key.pem")),
+                                + " --etcd-key-file=@alpha/node-1/key.pem")),
                 row(Effect.NO_START, "user:password", test -> {
                     test.gateway.onEtcd();
-                    options("--etcd-login=@junk").apply(test);
+                    options("--etcd-login-file=@junk").apply(test);
                 }),
                 row(Effect.NO_START, "peer-ca", withPeers("--peer-ca=@junk")),
                 row(Effect.NO_START, "peer-crl", withPeers("--peer-crl=@junk")),
-                row(Effect.NO_START, "does not belong", withPeers("--peer-key=@gateway/key.pem")),
+                row(Effect.NO_START, "does not belong", withPeers("--peer-key-file=@gateway/key.pem")),
                 row(Effect.NO_START, "spiffe://other.example", withPeers("--trust-domain=other.example")),
                 row(Effect.NO_START, "has only 4 characters", test -> {
                     Files.createDirectory(test.dir.resolve("data"));
@@ -233,33 +233,42 @@ class CheckConfigIT {
     void allProblems_areReportedTogether() throws IOException {
         Files.delete(files.bundle);
         Files.delete(files.jwks);
-        options("--metrics-token=@d").apply(this);
+        options("--metrics-token-file=@d").apply(this);
         assertThat(check().output())
                 .contains(
                         "/certs/alpha/ca.pem ", "/certs/alpha/jwks.json ", "alpha: FAILED", "beta: OK", "has 3 errors");
 
-        options(ETCD + "--tls-certificate=@1 --tls-key=@2 --etcd-ca=@3 --etcd-certificate=@4 --etcd-key=@5"
-                        + " --etcd-login=@6 --peer-port=0 --peer-certificate=@7 --peer-key=@8 --peer-ca=@9"
-                        + " --oidc-issuer=https://localhost:1 --oidc-ca=@a --oidc-client-secret=@b"
-                        + " --console-admin-password=@c --metrics-token=@d")
+        options(ETCD + "--tls-certificate=@1 --tls-key-file=@2 --etcd-ca=@3 --etcd-certificate=@4 --etcd-key-file=@5"
+                        + " --etcd-login-file=@6 --peer-port=0 --peer-certificate=@7 --peer-key-file=@8 --peer-ca=@9"
+                        + " --oidc-issuer=https://localhost:1 --oidc-ca=@a --oidc-client-secret-file=@b"
+                        + " --console-admin-password-file=@c --metrics-token-file=@d")
                 .apply(this);
         Result result = check();
         assertThat(result.exitCode()).isEqualTo(1);
-        "123456789abcd".chars().mapToObj(Character::toString).forEach(name -> assertThat(result.output())
+        "13479a".chars().mapToObj(Character::toString).forEach(name -> assertThat(result.output())
                 .containsPattern("/certs/" + name + "[ )]"));
+        Stream.of(
+                        "tls-key",
+                        "etcd-key",
+                        "etcd-login",
+                        "peer-key",
+                        "oidc-client-secret",
+                        "console-admin-password",
+                        "metrics-token")
+                .forEach(name -> assertThat(result.output()).contains(name + "-file: the file cannot be read"));
         assertThat(result.output()).contains("The configuration has 13 errors");
     }
 
     @Test
     void everySecretFile_causesAWarning_ifAllUsersCanReadIt() throws IOException {
         List<String> settings = List.of(
-                "tls-key",
-                "peer-key",
-                "etcd-key",
-                "etcd-login",
-                "oidc-client-secret",
-                "console-admin-password",
-                "metrics-token");
+                "tls-key-file",
+                "peer-key-file",
+                "etcd-key-file",
+                "etcd-login-file",
+                "oidc-client-secret-file",
+                "console-admin-password-file",
+                "metrics-token-file");
         options("--etcd-certificate=@junk").apply(this);
         for (String setting : settings) {
             Path file = Files.createFile(dir.resolve(setting));

@@ -62,8 +62,8 @@ class MountedVolumesIT {
     private InProcessGateway start() throws IOException {
         mountVolume();
         return GatewayBuilder.in(dir)
-                .options("--console-admin-password=" + dir.resolve("secret/password"))
-                .options("--metrics-token=" + dir.resolve("secret/token"))
+                .options("--console-admin-password-file=" + dir.resolve("secret/password"))
+                .options("--metrics-token-file=" + dir.resolve("secret/token"))
                 .start();
     }
 

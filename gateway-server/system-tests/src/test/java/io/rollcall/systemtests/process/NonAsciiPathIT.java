@@ -89,7 +89,7 @@ class NonAsciiPathIT {
                 "namespaces.alpha.trust-bundle: '",
                 "namespaces.alpha.crl: '",
                 "namespaces.alpha.jwks: '",
-                "tls-key: '");
+                "tls-key-file: invalid value");
     }
 
     @Test

@@ -203,7 +203,7 @@ class OutOfMemoryIT {
         List<String> options = new ArrayList<>(SharedClasses.options());
         options.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:MaxDirectMemorySize=32m"));
         try (GatewayProcess gateway = GatewayBuilder.in(dir)
-                        .options("--quota-buffered-bytes", "1GiB")
+                        .options("--quota-connections", "160000") // Allows 1 GiB of unread replies.
                         .options(GatewayBuilder.NO_RATE_LIMITS)
                         .startProcess(new GatewayJvm().options(options));
                 MemberChannel node1 = node(gateway, 1)) {

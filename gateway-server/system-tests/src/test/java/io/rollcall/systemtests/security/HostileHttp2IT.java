@@ -399,23 +399,29 @@ class HostileHttp2IT {
      */
     @Test
     void incompleteRequests_areLimitedPerNamespace(@TempDir Path testDir) throws Exception {
-        try (InProcessGateway small = InProcessGateway.start(testDir, "--quota-buffered-bytes", "64KiB")) {
+        try (InProcessGateway small = InProcessGateway.start(testDir, "--quota-connections", "1000")) {
             DevCredentials credentials = small.certs().namespace("alpha").node(1);
-            try (RawHttp2 unary = new RawHttp2(small, credentials).begin();
-                    RawHttp2 stream = new RawHttp2(small, credentials).begin();
+            try (RawHttp2 first = new RawHttp2(small, credentials).begin();
+                    RawHttp2 second = new RawHttp2(small, credentials).begin();
+                    RawHttp2 third = new RawHttp2(small, credentials).begin();
                     RawHttp2 oneTooMany = new RawHttp2(small, credentials).begin()) {
-                sendPartialRequest(unary, "rollcall.v1.GatewayService/Heartbeat", credentials);
-                unary.awaitPong();
-                sendPartialRequest(stream, "rollcall.v1.GatewayService/KeepAlive", credentials);
-                stream.awaitPong();
-                sendPartialRequest(oneTooMany, "rollcall.v1.GatewayService/Heartbeat", credentials);
+                // The buffer of 6.4 MiB holds this many partial requests, which need several connections.
+                for (int i = 0; i < 223; i++) {
+                    RawHttp2 held = List.of(first, second, third).get(i % 3);
+                    String method = i % 2 == 0 ? "Heartbeat" : "KeepAlive";
+                    sendPartialRequest(held, 2 * i + 1, "rollcall.v1.GatewayService/" + method, credentials);
+                }
+                first.awaitPong();
+                second.awaitPong();
+                third.awaitPong();
+                sendPartialRequest(oneTooMany, 1, "rollcall.v1.GatewayService/Heartbeat", credentials);
                 assertThat(oneTooMany.awaitOutcome(1)).isEqualTo("RESOURCE_EXHAUSTED REQUEST_BUFFER_FULL");
             }
-            // Closing the connections must release their share of quota-buffered-bytes, so that the gateway can buffer
+            // Closing the connections must release their share of the buffer, so that the gateway can buffer
             // and parse a new request.
             await().untilAsserted(() -> {
                 try (RawHttp2 later = new RawHttp2(small, credentials).begin()) {
-                    sendPartialRequest(later, "rollcall.v1.GatewayService/Heartbeat", credentials);
+                    sendPartialRequest(later, 1, "rollcall.v1.GatewayService/Heartbeat", credentials);
                     later.frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, new byte[10_000])
                             .flush();
                     assertThat(later.awaitOutcome(1)).isEqualTo("INVALID_ARGUMENT BAD_MESSAGE");
@@ -425,7 +431,7 @@ class HostileHttp2IT {
     }
 
     /** Starts a call and sends only the first 30,000 bytes of a 40,000-byte message. */
-    private static void sendPartialRequest(RawHttp2 connection, String method, DevCredentials credentials)
+    private static void sendPartialRequest(RawHttp2 connection, int stream, String method, DevCredentials credentials)
             throws IOException {
         byte[] firstChunk =
                 ByteBuffer.allocate(15_005).put((byte) 0).putInt(40_000).array();
@@ -433,10 +439,10 @@ class HostileHttp2IT {
                 .frame(
                         RawHttp2.HEADERS,
                         RawHttp2.END_HEADERS,
-                        1,
+                        stream,
                         RawHttp2.call(method, Map.of("authorization", "Bearer " + credentials.token())))
-                .frame(RawHttp2.DATA, 0, 1, firstChunk)
-                .frame(RawHttp2.DATA, 0, 1, new byte[15_000])
+                .frame(RawHttp2.DATA, 0, stream, firstChunk)
+                .frame(RawHttp2.DATA, 0, stream, new byte[15_000])
                 .flush();
     }
 

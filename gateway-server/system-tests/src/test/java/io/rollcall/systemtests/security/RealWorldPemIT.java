@@ -88,7 +88,7 @@ class RealWorldPemIT {
 
         try (InProcessGateway gateway = tenantFiles
                         .gateway(dir)
-                        .options("--tls-certificate", serverChain.toString(), "--tls-key", serverKey.toString())
+                        .options("--tls-certificate", serverChain.toString(), "--tls-key-file", serverKey.toString())
                         .start();
                 GatewayClient client = GatewayClient.builder()
                         .target("localhost:" + gateway.port())

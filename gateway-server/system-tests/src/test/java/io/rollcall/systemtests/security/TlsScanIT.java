@@ -74,7 +74,7 @@ class TlsScanIT {
         Path key = Files.writeString(certs.resolve("rsa-key.pem"), rsaCredential.keyPem());
         gateways.add(GatewayBuilder.in(dir.resolve("rsa"))
                 .certs(rsa)
-                .options("--tls-certificate", certificate.toString(), "--tls-key", key.toString())
+                .options("--tls-certificate", certificate.toString(), "--tls-key-file", key.toString())
                 .start());
     }
 

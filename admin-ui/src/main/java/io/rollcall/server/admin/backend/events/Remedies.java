@@ -80,17 +80,17 @@ public final class Remedies {
             case TOO_MANY_CONNECTIONS ->
                 "use one connection per client, or raise quota-connections (per namespace)"
                         + " or max-connections (per gateway)";
-            case TOO_MANY_CALLS -> "fix the client that leaves calls open, or raise quota-calls";
+            case TOO_MANY_CALLS -> "fix the client that leaves calls open, or raise quota-connections";
             case MEMORY_BUDGET_EXHAUSTED ->
                 "give the gateway more memory, or lower the quotas of its largest namespaces";
-            case TOO_MUCH_CALL_MEMORY -> "fix the client that leaves calls open, or raise quota-call-memory";
-            case TOO_MANY_WATCHERS -> "fix the client that leaves watches open, or raise quota-watchers";
+            case TOO_MUCH_CALL_MEMORY -> "fix the client that leaves calls open, or raise quota-connections";
+            case TOO_MANY_WATCHERS -> "fix the client that leaves watches open, or raise quota-connections";
             case RESPONSE_BUFFER_FULL, REQUEST_BUFFER_FULL ->
-                "fix the client that reads or sends too slowly, or raise quota-buffered-bytes";
+                "fix the client that reads or sends too slowly, or raise quota-connections";
             case RATE_EXCEEDED ->
                 "make the client wait for the returned retry delay, or raise quota-read-rate,"
                         + " quota-write-rate or quota-node-write-rate";
-            case OUT_OF_MEMORY -> "raise -XX:MaxDirectMemorySize, or lower quota-buffered-bytes";
+            case OUT_OF_MEMORY -> "raise -XX:MaxDirectMemorySize, or lower quota-connections";
             case STORE_UNAVAILABLE, AUDIT_UNAVAILABLE -> "check the overview page for storage alarms";
             case NOT_READY -> "retry later; if the error persists, check the overview page for storage alarms";
             case GATEWAY_BEHIND -> "restore this gateway's connection to etcd";

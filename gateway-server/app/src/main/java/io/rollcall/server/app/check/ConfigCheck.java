@@ -117,7 +117,8 @@ public final class ConfigCheck {
             return;
         }
         TransportSettings settings = TransportSettings.from(config.settings());
-        ServerCertificate.check(settings.tlsCertificate(), settings.tlsKey(), clock.instant(), problems);
+        ServerCertificate.check(
+                settings.tlsCertificate(), settings.tlsKey(), Setting.TLS_KEY_FILE, clock.instant(), problems);
         // The node port has the strictest checks, so the other ports accept what it accepts.
         problems.check(() -> {
             ServerCertificate loaded =
@@ -131,8 +132,8 @@ public final class ConfigCheck {
     private SortedMap<NamespaceName, List<String>> checkNamespaces(TrustPolicies policies) {
         TrustPolicyLoader loader = new TrustPolicyLoader(policies, clock, alarms, new NoAudit(), idle, idle);
         // The store, which this check does not read, may hold further namespaces.
-        boolean mayHaveManaged =
-                Cluster.hasPeerPort(config) || config.get(Setting.MASTER_KEY).isPresent();
+        boolean mayHaveManaged = Cluster.hasPeerPort(config)
+                || config.get(Setting.MASTER_KEY_FILE).isPresent();
         SortedMap<NamespaceName, List<String>> found = new TreeMap<>();
         IdentityConfig identity = config.identity();
         for (NamespaceConfig namespace : config.namespaces()) {
@@ -201,9 +202,9 @@ public final class ConfigCheck {
         List<String> subjects = new ArrayList<>(List.of(
                 "whether the gateway can listen on its host and ports",
                 "the stored data, and whether another gateway is using data-dir"));
-        config.get(Setting.MASTER_KEY)
+        config.get(Setting.MASTER_KEY_FILE)
                 .ifPresent(key -> subjects.add(
-                        "the managed namespaces, their memory needs, and whether master-key decrypts their CAs"));
+                        "the managed namespaces, their memory needs, and whether master-key-file decrypts their CAs"));
         subjects.addAll(Cluster.describeOnlineChecks(config));
         config.get(Setting.OIDC_ISSUER).ifPresent(issuer -> subjects.add("the OIDC provider at " + issuer));
         config.namespaces().stream()

@@ -11,6 +11,7 @@ import io.rollcall.server.base.reload.HangUpSignal;
 import io.rollcall.server.base.threads.Lifecycle;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.store.DataDirectory;
+import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Mixin;
                     + " SIGTERM and Ctrl-C stop the gateway gracefully.",
             "",
             "The keys of the configuration file are the option names without the leading dashes. Write a DURATION like"
-                    + " 500ms, 30s, 5m, 1h or 30d, and a SIZE like 64KiB or 2GiB."
+                    + " 500ms, 30s, 5m, 1h or 30d, and a SIZE like 64KiB or 2GiB. Options other than"
+                    + " --audit-retention also accept plain seconds."
         },
         exitCodeList = {
             "0:the gateway was stopped by a signal",
@@ -155,7 +157,7 @@ final class ServeCommand extends Subcommand {
                     } catch (InterruptedException e) {
                         return; // unreachable in practice, because no code interrupts this thread
                     }
-                    log.error("the gateway did not shut down within {}; halting the process", limit);
+                    log.error("the gateway did not shut down within {}; halting the process", Durations.format(limit));
                     Runtime.getRuntime().halt(ExitCode.FAILED);
                 },
                 "shutdown-limit");

@@ -1,8 +1,9 @@
 package io.rollcall.server.app.command;
 
 import io.rollcall.server.base.config.NearestName;
+import io.rollcall.text.PastedSecrets;
 import io.rollcall.text.Printable;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,11 +23,14 @@ final class UsageErrorHandler implements IParameterExceptionHandler {
     public int handleParseException(ParameterException error, String[] arguments) {
         CommandLine line = error.getCommandLine();
         CommandSpec spec = line.getCommandSpec();
-        List<String> unmatched =
-                error instanceof UnmatchedArgumentException unknown ? unknown.getUnmatched() : List.of();
+        PastedSecrets secrets = new PastedSecrets(arguments);
+        List<String> unmatched = error instanceof UnmatchedArgumentException unknown
+                ? unknown.getUnmatched().stream().map(secrets::mask).toList()
+                : List.of();
         String message;
         if (spec.userObject() instanceof Subcommand command) {
-            message = command.failureMessage(unmatched.isEmpty() ? describe(error) : describeUnknown(unmatched, spec));
+            message = command.failureMessage(
+                    unmatched.isEmpty() ? secrets.maskQuoted(describe(error)) : describeUnknown(unmatched, spec));
         } else {
             message = spec.qualifiedName() + ": " + describeMissingCommand(unmatched, spec) + "\nThe commands are "
                     + String.join(", ", spec.subcommands().keySet()) + ". See '" + spec.qualifiedName() + " --help'.";
@@ -59,7 +63,7 @@ final class UsageErrorHandler implements IParameterExceptionHandler {
 
     private static String describeUnknown(List<String> arguments, CommandSpec command) {
         Set<String> options = command.optionsMap().keySet();
-        List<String> problems = new ArrayList<>();
+        Set<String> problems = new LinkedHashSet<>();
         boolean mayBeValue = false;
         for (String argument : arguments) {
             if (argument.startsWith("-")) {

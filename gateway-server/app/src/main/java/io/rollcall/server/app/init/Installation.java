@@ -69,10 +69,10 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
 
             # The CA with which the gateway issues and renews its own certificates.
             tls-ca: %s
-            tls-ca-key: %s
+            tls-ca-key-file: %s
 
             # The key that encrypts the CAs of the namespaces. Backups do not contain it, so keep a copy elsewhere.
-            master-key: %s
+            master-key-file: %s
 
             # The hash of the API token in %s. "rollcall-gateway reset-admin-token" replaces both.
             admin-token-sha256: %s

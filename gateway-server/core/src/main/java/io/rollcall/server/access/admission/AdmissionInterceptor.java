@@ -10,7 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.rollcall.server.access.grpc.CurrentCall;
-import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.DeferredRefusal;
 import io.rollcall.server.base.identity.Caller;
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdmissionInterceptor implements ServerInterceptor {
     private final MethodTraffic traffic;
-    private final NamespaceQuotas quotas;
+    private final Function<NamespaceName, Quotas> quotas;
+    private final GatewayBudget budget;
     private final Ticker ticker;
     private final RandomGenerator random;
     private final int maxHeaderBytes;
@@ -42,13 +43,15 @@ public final class AdmissionInterceptor implements ServerInterceptor {
      */
     public AdmissionInterceptor(
             MethodTraffic traffic,
-            NamespaceQuotas quotas,
+            Function<NamespaceName, Quotas> quotas,
+            GatewayBudget budget,
             Function<NamespaceName, NamespaceRuntime> runtimes,
             Ticker ticker,
             RandomGenerator random,
             int maxHeaderBytes) {
         this.traffic = traffic;
         this.quotas = quotas;
+        this.budget = budget;
         this.runtimes = runtimes;
         this.ticker = ticker;
         this.random = random;
@@ -60,7 +63,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Caller caller = CurrentCall.caller();
         NamespaceName namespace = caller.namespace();
-        Quotas limits = quotas.of(namespace);
+        Quotas limits = quotas.apply(namespace);
         Traffic kind = traffic.of(call.getMethodDescriptor());
         Consumption consumption = consumptionOf(namespace);
         NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : consumption.rateLimiter(limits);
@@ -152,7 +155,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         private volatile @Nullable NamespaceRateLimiter limiter;
 
         Consumption(NamespaceName namespace) {
-            calls = new OpenCalls(quotas.budget().of(namespace));
+            calls = new OpenCalls(budget.of(namespace));
         }
 
         /** Returns the rate limiters, which are replaced when the quotas change. Only a replacement locks. */

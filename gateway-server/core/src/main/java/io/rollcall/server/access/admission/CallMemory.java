@@ -4,7 +4,7 @@ import io.grpc.Context;
 
 /**
  * Accounts for the memory that a service retains for a stream, such as the resource names that an xDS client subscribed
- * to. Until the stream closes, this memory counts against {@code quota-call-memory}, in addition to the fixed amount
+ * to. Until the stream closes, this memory counts against {@code Quotas.callMemory}, in addition to the fixed amount
  * that is charged for every open call.
  */
 @FunctionalInterface

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call that counts against its namespace's quotas until it completes or is canceled. Each reply counts against
- * {@code quota-buffered-bytes} until it has been delivered to the client. Subclasses determine when a reply has been
+ * {@code Quotas.bufferedBytes} until it has been delivered to the client. Subclasses determine when a reply has been
  * delivered.
  */
 abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
@@ -65,7 +65,7 @@ abstract class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** Called when the transport is ready to accept more messages. */
     abstract void onTransportReady();
 
-    /** Stops counting this call's replies against {@code quota-buffered-bytes}. */
+    /** Stops counting this call's replies against {@code Quotas.bufferedBytes}. */
     abstract void releaseReplies();
 
     /** Releases all quota that this call holds. Must be called exactly once. */

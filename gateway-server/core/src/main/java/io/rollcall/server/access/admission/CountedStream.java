@@ -12,7 +12,7 @@ import io.rollcall.server.base.error.RefusedException;
  *
  * <pre>
  *   when a message is queued:   the stream is not ready, and a queue of over {@value #SMALL_BYTES} bytes
- *                               counts against quota-buffered-bytes
+ *                               counts against Quotas.bufferedBytes
  *   when the queue is drained:  the stream is ready again, and the bytes no longer count
  * </pre>
  *
@@ -20,7 +20,7 @@ import io.rollcall.server.base.error.RefusedException;
  */
 final class CountedStream<Q, R> extends CountedCall<Q, R> {
     /**
-     * Up to this many queued bytes are exempt from {@code quota-buffered-bytes}, because the fixed memory charge for
+     * Up to this many queued bytes are exempt from {@code Quotas.bufferedBytes}, because the fixed memory charge for
      * each open call already covers them. With this exemption, sending a heartbeat reply does not update the quota
      * counter, which all threads share.
      */

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unary call that counts against its namespace's quotas. The reply counts against {@code quota-buffered-bytes} until
+ * A unary call that counts against its namespace's quotas. The reply counts against {@code Quotas.bufferedBytes} until
  * the call completes, because gRPC does not report when the reply has been sent. Heartbeat replies are exempt, because
  * the fixed memory charge for each open call already covers them.
  */

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the buffered bytes of incomplete requests against the namespace's {@code quota-buffered-bytes}, because a
+ * Counts the buffered bytes of incomplete requests against the namespace's {@code Quotas.bufferedBytes}, because a
  * caller can leave a request incomplete indefinitely on each of its open calls. This class uses a stream tracer because
  * interceptors see only complete messages.
  *

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Tracks the number of a namespace's open calls and the memory that they hold.
  *
  * <ul>
- *   <li>The counter {@code open} holds two values: the number of calls (limited by {@code quota-calls}) and their total
- *       memory (limited by {@code quota-call-memory}). A call's memory consists of a fixed amount, its headers, and any
+ *   <li>The counter {@code open} holds two values: the number of calls (limited by {@code Quotas.calls}) and their total
+ *       memory (limited by {@code Quotas.callMemory}). A call's memory consists of a fixed amount, its headers, and any
  *       memory that the service retains for it ({@link CallMemory}).
  *   <li>The counter {@code buffered} holds the total size of unread replies and incomplete requests (limited by
- *       {@code quota-buffered-bytes}).
+ *       {@code Quotas.bufferedBytes}).
  * </ul>
  *
  * <p>All of this memory also counts against the {@link NamespaceBudget}.
@@ -31,6 +31,7 @@ public final class OpenCalls {
      */
     static final int CALL_BYTES = 4 << 10;
 
+    private static final String DERIVED = ", derived from quota-connections";
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     /**
@@ -60,7 +61,7 @@ public final class OpenCalls {
         if (packed / ONE_CALL > quotas.calls()) {
             open.addAndGet(-cost);
             throw Refusal.TOO_MANY_CALLS
-                    .because("this namespace has too many open calls (limit: " + quotas.calls() + ")")
+                    .because("this namespace has too many open calls (limit: " + quotas.calls() + DERIVED + ")")
                     .retryAfter(RETRY_WHEN_FULL);
         }
         requireMemory(packed, cost, quotas);
@@ -86,7 +87,7 @@ public final class OpenCalls {
             open.addAndGet(-added);
             throw Refusal.TOO_MUCH_CALL_MEMORY
                     .because("this namespace's open calls use too much memory (limit: "
-                            + quotas.callMemory() + " bytes; each call uses " + CALL_BYTES
+                            + quotas.callMemory() + " bytes" + DERIVED + "; each call uses " + CALL_BYTES
                             + " bytes plus its headers)")
                     .retryAfter(RETRY_WHEN_FULL);
         }
@@ -123,14 +124,14 @@ public final class OpenCalls {
      * Reserves buffer space for a reply. The space stays reserved until {@link #releaseReply} is called. A reply that is
      * larger than the quota is accepted if nothing else is buffered.
      *
-     * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
+     * @throws RefusedException if the namespace would exceed {@code Quotas.bufferedBytes}
      */
     void reserveReply(long bytes, Quotas quotas) {
         if (!tryReserve(bytes, GatewayBudget.REPLY_FACTOR, quotas)) {
             throw Refusal.RESPONSE_BUFFER_FULL
                     .because("this namespace's clients have too many unread replies (limit: "
                             + quotas.bufferedBytes()
-                            + " bytes); read the pending replies, or use pagination")
+                            + " bytes" + DERIVED + "); read the pending replies, or use pagination")
                     .retryAfter(RETRY_WHEN_FULL);
         }
     }
@@ -138,13 +139,13 @@ public final class OpenCalls {
     /**
      * Reserves buffer space for an incomplete request.
      *
-     * @throws RefusedException if the namespace would exceed {@code quota-buffered-bytes}
+     * @throws RefusedException if the namespace would exceed {@code Quotas.bufferedBytes}
      */
     void reserveRequest(long bytes, Quotas quotas) {
         if (!tryReserve(bytes, 1, quotas)) {
             throw Refusal.REQUEST_BUFFER_FULL
                     .because("this namespace's partially received requests use too much memory (limit: "
-                            + quotas.bufferedBytes() + " bytes); finish sending those requests first")
+                            + quotas.bufferedBytes() + " bytes" + DERIVED + "); finish sending those requests first")
                     .retryAfter(RETRY_WHEN_FULL);
         }
     }

@@ -20,7 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** The CA in {@code tls-ca} and {@code tls-ca-key}, which issues the gateway's own certificates. */
+/** The CA in {@code tls-ca} and {@code tls-ca-key-file}, which issues the gateway's own certificates. */
 public final class GatewayCa {
     public static final int LIFETIME_YEARS = 10;
     private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(90);
@@ -51,10 +51,10 @@ public final class GatewayCa {
     public static GatewayCa load(Path certificateFile, Path keyFile, Clock clock) {
         X509Certificate ca =
                 PemFile.certificates(Setting.TLS_CA.name(), certificateFile).get(0);
-        PrivateKey key = PemFile.privateKey(Setting.TLS_CA_KEY.name(), keyFile);
+        PrivateKey key = PemFile.privateKey(Setting.TLS_CA_KEY_FILE.name(), keyFile);
         if (CertificateChain.of(List.of(ca), key).isEmpty()) {
             throw new IllegalArgumentException(
-                    "tls-ca-key: " + keyFile + " does not belong to the first certificate in " + certificateFile
+                    "tls-ca-key-file: " + keyFile + " does not belong to the first certificate in " + certificateFile
                             + "; put the certificate of that key first");
         }
         Optional<String> problem = problem(ca, clock.instant());

@@ -3,7 +3,9 @@ package io.rollcall.server.access.cert;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.server.base.system.InputFile;
+import io.rollcall.text.PastedSecrets;
 import io.rollcall.tls.ServerTrust;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -20,7 +22,7 @@ public final class PemFile {
     private PemFile() {}
 
     /** Parses one type of PEM object. */
-    public interface Reader<T> {
+    private interface Reader<T> {
         T read(byte[] content) throws PemException;
     }
 
@@ -70,9 +72,13 @@ public final class PemFile {
      * Returns the unencrypted private key in the file. RSA, EC and Ed25519 keys are supported, in PKCS#8, PKCS#1 or
      * SEC1 format.
      *
-     * @throws IllegalArgumentException if the file contains no such key. The message never includes file content.
+     * @throws IllegalArgumentException if the file contains no such key. The message never includes file content,
+     *     or the path of a missing file, which could be the key itself.
      */
     public static PrivateKey privateKey(String purpose, Path file) {
+        if (!Files.exists(file)) {
+            throw new IllegalArgumentException(purpose + ": " + PastedSecrets.NO_SUCH_FILE);
+        }
         return read(purpose, InputFile.onDisk(file), MAX_BYTES, Pem::privateKey);
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
     private static final String CERTIFICATE = "server certificate";
-    private static final String KEY = "server key";
+
     private static final Set<String> KEY_ALGORITHMS = Set.of("RSA", "EC");
     private static final int DIGITAL_SIGNATURE = 0; // Bit index in KeyUsage, RFC 5280 §4.2.1.3
 
@@ -32,23 +32,29 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
         chain = List.copyOf(chain);
     }
 
+    /** Loads the files of {@code tls-certificate} and {@code tls-key-file}. */
+    public static ServerCertificate load(Path certificate, Path key, Instant now) {
+        return load(certificate, key, Setting.TLS_KEY_FILE, now);
+    }
+
     /**
      * Loads and validates a certificate chain and its key from PEM files.
      *
+     * @param keySetting identifies the key in error messages
      * @throws IllegalArgumentException if clients would not accept the certificate at {@code now}; the message names
      *     the file
      */
-    public static ServerCertificate load(Path certificate, Path privateKey, Instant now) {
+    public static ServerCertificate load(Path certificate, Path privateKey, Setting<?> keySetting, Instant now) {
         List<X509Certificate> certificates = PemFile.certificates(CERTIFICATE, certificate);
-        PrivateKey key = PemFile.privateKey(KEY, privateKey);
+        PrivateKey key = PemFile.privateKey(keySetting.name(), privateKey);
         if (!KEY_ALGORITHMS.contains(key.getAlgorithm())) {
-            throw new IllegalArgumentException(KEY + ": " + privateKey + " contains a key of type " + key.getAlgorithm()
-                    + ", which is not supported (expected: RSA or EC)");
+            throw new IllegalArgumentException(keySetting + ": " + privateKey + " contains a key of type "
+                    + key.getAlgorithm() + ", which is not supported (expected: RSA or EC)");
         }
         CertificateChain resolved = CertificateChain.of(certificates, key)
-                .orElseThrow(() ->
-                        new IllegalArgumentException(KEY + ": " + privateKey + " does not belong to the certificate "
-                                + certificate + "; use the key for which the certificate was issued"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        keySetting + ": " + privateKey + " does not belong to the certificate " + certificate
+                                + "; use the key for which the certificate was issued"));
         List<X509Certificate> chain = resolved.path();
         requireValidAt(chain.get(0), certificate, now);
         requireServerUsage(chain.get(0), certificate);
@@ -68,9 +74,9 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Reports the problem that makes {@link #load} fail, and also an unusable key next to an unusable certificate. */
-    public static void check(Path certificate, Path privateKey, Instant now, Problems problems) {
-        if (!problems.check(() -> load(certificate, privateKey, now))) {
-            problems.check(() -> PemFile.privateKey(KEY, privateKey));
+    public static void check(Path certificate, Path privateKey, Setting<?> keySetting, Instant now, Problems problems) {
+        if (!problems.check(() -> load(certificate, privateKey, keySetting, now))) {
+            problems.check(() -> PemFile.privateKey(keySetting.name(), privateKey));
         }
     }
 
@@ -82,7 +88,8 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
      */
     public static void requireIssuedByTlsCa(GatewayConfig config) {
         config.get(Setting.TLS_CA)
-                .ifPresent(ca -> requireIssuedBy(ca, config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)));
+                .ifPresent(ca ->
+                        requireIssuedBy(ca, config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)));
     }
 
     /** Like {@link #requireIssuedByTlsCa}, for the given files. Returns the CA. */
@@ -92,14 +99,14 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
         List<X509Certificate> candidates = Stream.concat(
                         Stream.of(ca), PemFile.certificates(CERTIFICATE, file).stream())
                 .toList();
-        if (CertificateChain.of(candidates, PemFile.privateKey(KEY, key))
+        if (CertificateChain.of(candidates, PemFile.privateKey(Setting.TLS_KEY_FILE.name(), key))
                 .filter(chain -> !chain.path().contains(ca))
                 .isPresent()) {
             throw new IllegalArgumentException(
                     "tls-ca: the first certificate in " + caFile + ", '"
                             + ca.getSubjectX500Principal() + "', does not verify the server certificate " + file
                             + ", so enrolled nodes could not connect. If the certificate is meant for browsers, set console-certificate"
-                            + " and console-key instead. Otherwise, add any intermediate CAs to tls-certificate, or rotate the gateway's CA");
+                            + " and console-key-file instead. Otherwise, add any intermediate CAs to tls-certificate, or rotate the gateway's CA");
         }
         return ca;
     }

@@ -23,7 +23,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
  */
 public final class ConsoleTls implements Reloadable {
     private static final WatchedFiles.AlarmText UNUSABLE = new WatchedFiles.AlarmText(
-            "console-certificate or console-key cannot be used",
+            "console-certificate or console-key-file cannot be used",
             "browsers receive the previous certificate, or that of the other ports");
 
     private final SslContextFactory.Server tls;
@@ -33,12 +33,12 @@ public final class ConsoleTls implements Reloadable {
     private boolean wasConfigured;
     private Optional<ServerCertificate> forBrowsers = Optional.empty();
 
-    /** @throws IOException if {@code tls-certificate} or {@code tls-key} cannot be used */
+    /** @throws IOException if {@code tls-certificate} or {@code tls-key-file} cannot be used */
     public ConsoleTls(GatewayConfig config, ReloadReports reports, Clock clock) throws IOException {
         this.reports = reports;
         this.clock = clock;
         tls = HttpsConnector.tls(
-                PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)),
+                PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)),
                 () -> forBrowsers.orElse(null));
         files = watch(config);
         files.loadInitially();
@@ -52,12 +52,12 @@ public final class ConsoleTls implements Reloadable {
     public static Optional<ServerCertificate> load(GatewayConfig config, Instant now) {
         return config.get(Setting.CONSOLE_CERTIFICATE)
                 .map(file -> ServerCertificate.load(
-                        file, config.get(Setting.CONSOLE_KEY).orElseThrow(), now));
+                        file, config.get(Setting.CONSOLE_KEY_FILE).orElseThrow(), Setting.CONSOLE_KEY_FILE, now));
     }
 
     private WatchedFiles watch(GatewayConfig config) {
         wasConfigured |= config.get(Setting.CONSOLE_CERTIFICATE).isPresent();
-        FileWatch watch = FileWatch.loaded(Stream.of(Setting.CONSOLE_CERTIFICATE, Setting.CONSOLE_KEY)
+        FileWatch watch = FileWatch.loaded(Stream.of(Setting.CONSOLE_CERTIFICATE, Setting.CONSOLE_KEY_FILE)
                 .flatMap(setting -> config.get(setting).stream())
                 .toList());
         return new WatchedFiles(watch, reports, Subject.of(AlarmType.CONSOLE_CERTIFICATE), () -> UNUSABLE, () -> {

@@ -1,11 +1,9 @@
 package io.rollcall.server.access.https;
 
 import io.rollcall.pem.CertificateChain;
-import io.rollcall.pem.Pem;
-import io.rollcall.pem.PemException;
 import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.base.config.Setting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -40,8 +38,14 @@ public final class PemIdentity {
      * @throws IOException if a file is unreadable or invalid; the message names the file
      */
     public static KeyStore read(Path chain, Path key) throws IOException {
-        List<X509Certificate> certificates = parse(chain, Pem::certificates);
-        PrivateKey privateKey = parse(key, Pem::privateKey);
+        List<X509Certificate> certificates;
+        PrivateKey privateKey;
+        try {
+            certificates = PemFile.certificates("server certificate", chain);
+            privateKey = PemFile.privateKey(Setting.TLS_KEY_FILE.name(), key);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         Certificate[] path = CertificateChain.of(certificates, privateKey)
                 .orElseThrow(() -> new IOException(key + " is not the private key of any certificate in " + chain))
                 .path()
@@ -59,13 +63,5 @@ public final class PemIdentity {
     /** Returns a test of whether the certificate is valid for a DNS name or an IP address. */
     public static Predicate<String> hostsOf(X509Certificate certificate) {
         return new X509("server", certificate)::matches;
-    }
-
-    private static <T> T parse(Path file, PemFile.Reader<T> reader) throws IOException {
-        try {
-            return reader.read(Files.readAllBytes(file));
-        } catch (PemException e) {
-            throw new IOException(file + " " + e.getMessage(), e);
-        }
     }
 }

@@ -16,20 +16,36 @@ public record Quotas(
         int nodeWriteRate,
         int readRate) {
 
-    /** Reads the quotas from a namespace's settings. */
+    /** The number of connections for which the derived limits have the following values. */
+    private static final int BASE_CONNECTIONS = 10_000;
+
+    private static final int BASE_WATCHERS = 10_000;
+    private static final int BASE_CALLS = 25_000;
+    private static final long BASE_CALL_MEMORY = 128L << 20;
+    private static final long BASE_BUFFERED_BYTES = 64L << 20;
+
+    /** The derived limits fall no further, because even a few connections can carry many streams and large replies. */
+    private static final int FLOOR_CONNECTIONS = 1_000;
+
+    /** Reads the quotas from a namespace's settings, and derives the limits on watches, calls and their memory. */
     public static Quotas from(Settings settings) {
+        int connections = settings.get(Setting.QUOTA_CONNECTIONS);
         return new Quotas(
                 new NodeQuotas(
                         settings.get(Setting.QUOTA_NODES),
                         settings.get(Setting.QUOTA_NODE_IDS),
                         settings.get(Setting.QUOTA_METADATA)),
-                settings.get(Setting.QUOTA_CONNECTIONS),
-                settings.get(Setting.QUOTA_WATCHERS),
-                settings.get(Setting.QUOTA_CALLS),
-                settings.get(Setting.QUOTA_CALL_MEMORY),
-                settings.get(Setting.QUOTA_BUFFERED_BYTES),
+                connections,
+                Math.toIntExact(derive(BASE_WATCHERS, connections)),
+                Math.toIntExact(derive(BASE_CALLS, connections)),
+                derive(BASE_CALL_MEMORY, connections),
+                derive(BASE_BUFFERED_BYTES, connections),
                 settings.get(Setting.QUOTA_WRITE_RATE),
                 settings.get(Setting.QUOTA_NODE_WRITE_RATE),
                 settings.get(Setting.QUOTA_READ_RATE));
+    }
+
+    private static long derive(long base, int connections) {
+        return base * Math.max(connections, FLOOR_CONNECTIONS) / BASE_CONNECTIONS;
     }
 }

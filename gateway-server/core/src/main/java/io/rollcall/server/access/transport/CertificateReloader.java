@@ -62,7 +62,7 @@ public final class CertificateReloader implements Reloadable {
     /** Returns the paths of the certificate, its private key and, unless the gateway is the issuer, its CA. */
     public static List<Path> files(GatewayConfig config) {
         Stream<Path> ca = config.issuesServerCertificate() ? Stream.empty() : config.get(Setting.TLS_CA).stream();
-        return Stream.concat(Stream.of(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)), ca)
+        return Stream.concat(Stream.of(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)), ca)
                 .toList();
     }
 
@@ -92,7 +92,7 @@ public final class CertificateReloader implements Reloadable {
 
     /** The two settings that determine whether and where the gateway issues a certificate both need a restart. */
     private boolean isIssuedBeforeRestart(GatewayConfig changed) {
-        return startupConfig.get(Setting.TLS_CA_KEY).isPresent()
+        return startupConfig.get(Setting.TLS_CA_KEY_FILE).isPresent()
                 && startupConfig.get(Setting.DATA_DIR).equals(changed.get(Setting.DATA_DIR));
     }
 

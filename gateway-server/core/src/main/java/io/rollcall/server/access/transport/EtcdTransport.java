@@ -57,7 +57,7 @@ public final class EtcdTransport {
             return channel.sslContext(tls.build());
         } catch (GeneralSecurityException | SSLException e) {
             throw new IllegalArgumentException(
-                    "the TLS library rejected etcd-ca, etcd-certificate or etcd-key: " + e.getMessage(), e);
+                    "the TLS library rejected etcd-ca, etcd-certificate or etcd-key-file: " + e.getMessage(), e);
         }
     }
 
@@ -66,7 +66,7 @@ public final class EtcdTransport {
             Optional<Path> ca, Optional<Path> certificate, Optional<Path> key, Problems problems) {
         ca.ifPresent(file -> problems.check(() -> PemFile.certificates("etcd-ca", file)));
         certificate.ifPresent(file -> problems.check(() -> PemFile.certificates("etcd-certificate", file)));
-        key.ifPresent(file -> problems.check(() -> PemFile.privateKey("etcd-key", file)));
+        key.ifPresent(file -> problems.check(() -> PemFile.privateKey("etcd-key-file", file)));
     }
 
     /** Returns whether a connection has failed because one side rejected the other's certificate or protocol. */
@@ -78,9 +78,9 @@ public final class EtcdTransport {
     }
 
     private static void addCertificate(SslContextBuilder tls, Path certificate, Path keyFile) {
-        PrivateKey key = PemFile.privateKey("etcd-key", keyFile);
+        PrivateKey key = PemFile.privateKey("etcd-key-file", keyFile);
         CertificateChain chain = CertificateChain.of(PemFile.certificates("etcd-certificate", certificate), key)
-                .orElseThrow(() -> new IllegalArgumentException("etcd-key: " + keyFile
+                .orElseThrow(() -> new IllegalArgumentException("etcd-key-file: " + keyFile
                         + " does not belong to the certificate " + certificate
                         + "; use the key for which the certificate was issued"));
         tls.keyManager(key, chain.path());

@@ -28,7 +28,7 @@ public record TransportSettings(
                 settings.get(Setting.HOST),
                 settings.get(Setting.PORT),
                 settings.get(Setting.TLS_CERTIFICATE),
-                settings.get(Setting.TLS_KEY),
+                settings.get(Setting.TLS_KEY_FILE),
                 settings.get(Setting.TLS_MIN_VERSION),
                 settings.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE),
                 settings.get(Setting.HANDSHAKE_TIMEOUT),

@@ -39,8 +39,8 @@ public final class EnrollPort implements AutoCloseable {
             listening = Optional.empty();
             return;
         }
-        SslContextFactory.Server tls =
-                HttpsConnector.tls(PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)));
+        SslContextFactory.Server tls = HttpsConnector.tls(
+                PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)));
         Javalin server = Javalin.create(javalin -> {
             new HttpsServer(host, configuredPort, config.balancersOf("enroll"), tls, HttpVersion.HTTP_1_1)
                     .configure(

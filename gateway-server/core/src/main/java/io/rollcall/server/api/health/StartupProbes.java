@@ -31,7 +31,7 @@ final class StartupProbes implements AutoCloseable {
     StartupProbes(GatewayConfig config) throws IOException {
         String host = config.get(Setting.HOST);
         int port = config.get(Setting.CONSOLE_PORT);
-        KeyStore identity = PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+        KeyStore identity = PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE));
         server = new HttpsServer(
                         host, port, config.balancersOf("console"), HttpsConnector.tls(identity), HttpVersion.HTTP_2)
                 .create(new ProbeHandler(), request -> Requester.PROBE, ClientLimits.defaults(), Ticker.systemTicker());

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The token in the file that the {@code metrics-token} setting names. The gateway never writes to that file. */
+/** The token in the file that the {@code metrics-token-file} setting names. The gateway never writes to that file. */
 public final class ConfiguredScrapeToken {
     private static final Logger log = LoggerFactory.getLogger(ConfiguredScrapeToken.class);
     private static final int MIN_LENGTH = 32;
@@ -45,11 +45,12 @@ public final class ConfiguredScrapeToken {
 
     /** Reads and validates a token. */
     public static String read(Path file) throws IOException {
-        String token = SmallFile.secret(Setting.METRICS_TOKEN.name(), file);
+        String token = SmallFile.secret(Setting.METRICS_TOKEN_FILE.name(), file);
         if (token.length() < MIN_LENGTH
                 || token.length() > MAX_LENGTH
                 || !SYNTAX.matcher(token).matches()) {
-            throw new IOException(Setting.METRICS_TOKEN + ": " + file + " does not contain a usable token (expected: "
+            throw new IOException(Setting.METRICS_TOKEN_FILE + ": " + file
+                    + " does not contain a usable token (expected: "
                     + MIN_LENGTH + " to " + MAX_LENGTH + " letters, digits or characters of -._~+/); generate one"
                     + " with 'openssl rand -hex 32'");
         }

@@ -39,16 +39,16 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         CONFIGURATION,
         /** The new server certificate is unusable, or would lock out nodes. Install a valid certificate and key. */
         CERTIFICATE,
-        /** console-certificate or console-key is unusable, which does not affect nodes. Fix the files. */
+        /** console-certificate or console-key-file is unusable, which does not affect nodes. Fix the files. */
         CONSOLE_CERTIFICATE,
         /**
-         * The gateway cannot renew its own certificates. Repair tls-ca and tls-ca-key, or make the data directory
+         * The gateway cannot renew its own certificates. Repair tls-ca and tls-ca-key-file, or make the data directory
          * writable.
          */
         CERTIFICATE_RENEWAL,
         /** One of the gateway's certificates has expired, so new connections fail. Renew it. */
         CERTIFICATE_EXPIRED,
-        /** The changed metrics-token file is unusable. Write a token of at least 32 characters to it. */
+        /** The changed metrics-token-file is unusable. Write a token of at least 32 characters to it. */
         METRICS_TOKEN,
         /** A gateway certificate, a CRL or the last valid CA in a file expires soon. Renew it, or rotate the CA. */
         EXPIRES_SOON,
@@ -56,7 +56,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         API_TOKENS,
         /** Nodes use certificates or tokens that expire soon or have expired. Repair the job that renews them. */
         NODE_CREDENTIALS,
-        /** The changed peer-certificate, peer-key, peer-ca or peer-crl is unusable. Fix the file. */
+        /** The changed peer-certificate, peer-key-file, peer-ca or peer-crl is unusable. Fix the file. */
         PEERS,
         /**
          * A namespace's trust bundle, CRL or key set is unusable. Fix it. Without an earlier valid version, the
@@ -180,7 +180,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         DUPLICATE_NODE,
         /**
          * Off-heap memory is exhausted, so some calls fail. Add memory, raise -XX:MaxDirectMemorySize if it is set, or
-         * lower quota-buffered-bytes.
+         * lower quota-connections.
          */
         DIRECT_MEMORY,
         /**

@@ -60,35 +60,43 @@ public final class ConfigReader {
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
         problems.throwIfAny();
-        return new GatewayConfig(Settings.of(values), namespaces, ownSettings);
+        Settings settings = Settings.of(values);
+        NamespaceSettings explicitTimeouts = NamespaceSettings.NONE;
+        for (Setting<?> setting : List.of(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT)) {
+            if (isSet(setting)) {
+                explicitTimeouts = explicitTimeouts.with(setting, settings.text(setting));
+            }
+        }
+        return new GatewayConfig(settings, namespaces, ownSettings, explicitTimeouts);
     }
 
     /** Points the settings of the certificates that the gateway issues to the files in the data directory. */
     private void useIssuedCertificates() {
-        checkIfParsed(Setting.TLS_CA_KEY, Setting.TLS_CA, (key, ca) -> {
+        checkIfParsed(Setting.TLS_CA_KEY_FILE, Setting.TLS_CA, (key, ca) -> {
             if (key.isPresent() && ca.isEmpty()) {
-                problems.add("tls-ca: missing (tls-ca-key is set, so name the file with that key's CA certificate)");
+                problems.add(
+                        "tls-ca: missing (tls-ca-key-file is set, so name the file with that key's CA certificate)");
             }
         });
         if (!(values.get(Setting.DATA_DIR) instanceof Path dataDir)) {
             return;
         }
-        if (isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+        if (isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY_FILE)) {
             Path server = dataDir.resolve(GatewayConfig.ISSUED_SERVER_FILE);
-            values.putAll(Map.of(Setting.TLS_CERTIFICATE, server, Setting.TLS_KEY, server));
+            values.putAll(Map.of(Setting.TLS_CERTIFICATE, server, Setting.TLS_KEY_FILE, server));
         }
-        if (isOnEtcd() && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY)) {
+        if (isOnEtcd() && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY_FILE)) {
             Optional<Path> peer = Optional.of(dataDir.resolve(GatewayConfig.ISSUED_PEER_FILE));
-            values.putAll(Map.of(Setting.PEER_CERTIFICATE, peer, Setting.PEER_KEY, peer));
+            values.putAll(Map.of(Setting.PEER_CERTIFICATE, peer, Setting.PEER_KEY_FILE, peer));
             // With an external server certificate, tls-ca may hold a CA that must not be able to admit gateways.
-            if (!isSet(Setting.PEER_CA) && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+            if (!isSet(Setting.PEER_CA) && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY_FILE)) {
                 values.put(Setting.PEER_CA, values.getOrDefault(Setting.TLS_CA, Optional.empty()));
             }
         }
     }
 
     private boolean isIssued(Setting<?> certificate, Setting<?> key) {
-        return isSet(Setting.TLS_CA_KEY) && !isSet(certificate) && !isSet(key);
+        return isSet(Setting.TLS_CA_KEY_FILE) && !isSet(certificate) && !isSet(key);
     }
 
     /** Returns whether the file or the command line gives the setting a value that is not empty. */
@@ -120,13 +128,13 @@ public final class ConfigReader {
                 problems.add(String.valueOf(e.getMessage()));
             }
         });
-        checkIfParsed(Setting.CONSOLE_ADMIN_PASSWORD, Setting.DATA_DIR, (password, dataDir) -> {
+        checkIfParsed(Setting.CONSOLE_ADMIN_PASSWORD_FILE, Setting.DATA_DIR, (password, dataDir) -> {
             if (password.equals(Optional.of(dataDir.resolve("console-admin-password")))) {
-                problems.add("console-admin-password: " + password.get() + " is reserved for one-time passwords,"
+                problems.add("console-admin-password-file: " + password.get() + " is reserved for one-time passwords,"
                         + " and the gateway would delete it (use a file outside data-dir)");
             }
         });
-        checkPair(Setting.CONSOLE_CERTIFICATE, Setting.CONSOLE_KEY);
+        checkPair(Setting.CONSOLE_CERTIFICATE, Setting.CONSOLE_KEY_FILE);
         checkPorts();
         checkEnrollment();
         checkEtcd();
@@ -166,21 +174,21 @@ public final class ConfigReader {
     }
 
     private void checkEnrollment() {
-        checkIfParsed(Setting.MASTER_KEY, Setting.PUBLIC_ADDRESSES, (key, addresses) -> {
+        checkIfParsed(Setting.MASTER_KEY_FILE, Setting.PUBLIC_ADDRESSES, (key, addresses) -> {
             if (key.isPresent() && addresses.isEmpty()) {
-                problems.add("public-addresses: missing (master-key is set, so list the host names at which nodes"
+                problems.add("public-addresses: missing (master-key-file is set, so list the host names at which nodes"
                         + " reach the gateways)");
             }
         });
-        checkIfParsed(Setting.MASTER_KEY, Setting.TLS_CA, (key, ca) -> {
+        checkIfParsed(Setting.MASTER_KEY_FILE, Setting.TLS_CA, (key, ca) -> {
             if (key.isPresent() && ca.isEmpty()) {
-                problems.add("tls-ca: missing (master-key is set, and nodes that enroll need the gateway's CA)");
+                problems.add("tls-ca: missing (master-key-file is set, and nodes that enroll need the gateway's CA)");
             }
         });
     }
 
     private boolean hasMasterKey() {
-        return values.get(Setting.MASTER_KEY) instanceof Optional<?> file && file.isPresent();
+        return values.get(Setting.MASTER_KEY_FILE) instanceof Optional<?> file && file.isPresent();
     }
 
     private void checkEtcd() {
@@ -189,7 +197,7 @@ public final class ConfigReader {
                 problems.add("etcd-endpoints: missing (store is etcd, so list the etcd members as host:port)");
             }
         });
-        checkPair(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY);
+        checkPair(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY_FILE);
         checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_CA, (certificate, ca) -> {
             if (certificate.isPresent() && ca.isEmpty() && isOnEtcd()) {
                 problems.add(
@@ -274,6 +282,11 @@ public final class ConfigReader {
         }
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
             NamespaceReader reader = new NamespaceReader(entry.getKey(), entry.getValue(), file.directory(), problems);
+            if (reader.isManaged()) {
+                problems.add(NAMESPACES + "." + entry.getKey() + ".managed: not allowed in the gateway's configuration"
+                        + " (move this section to a separate file, and run 'rollcall namespace apply -f FILE')");
+                continue;
+            }
             NamespaceSettings own = reader.settings();
             reader.trust().ifPresent(namespace -> {
                 found.add(namespace);
@@ -304,8 +317,8 @@ public final class ConfigReader {
             problems.add(setting.name() + ": expected a single value, not a list or map");
             return;
         }
-        if ((setting.equals(Setting.TLS_CERTIFICATE) || setting.equals(Setting.TLS_KEY))
-                && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+        if ((setting.equals(Setting.TLS_CERTIFICATE) || setting.equals(Setting.TLS_KEY_FILE))
+                && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY_FILE)) {
             return;
         }
         boolean isInFile = option == null && !key.isMissingNode();
@@ -316,9 +329,11 @@ public final class ConfigReader {
         }
         try {
             Path directory = isInFile ? file.directory() : Path.of("").toAbsolutePath();
-            values.put(setting, setting.parse(text, directory));
+            values.put(setting, setting.parse(isInFile ? text : setting.fromOption(text), directory));
         } catch (IllegalArgumentException e) {
-            problems.add(setting.name() + ": '" + text + "' (" + e.getMessage() + ")");
+            boolean mayBeSecret = setting.isSecretFile() || setting.equals(Setting.ADMIN_TOKEN_SHA256);
+            String shown = mayBeSecret ? "invalid value" : "'" + text + "'";
+            problems.add(setting.name() + ": " + shown + " (" + e.getMessage() + ")");
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Reads the keys of one section of the configuration file. Tracks which keys are read, so that all others can be
@@ -40,6 +41,21 @@ final class ConfigSection {
     boolean has(String key) {
         knownKeys.add(key);
         return tree.has(key);
+    }
+
+    /** Returns a nested section, which is empty if the key is absent. */
+    ConfigSection section(String key) {
+        return new ConfigSection(get(key), keyPrefix + key + ".", directory, problems);
+    }
+
+    /** Returns an optional value. Reports an {@link IllegalArgumentException} of the parser, and then returns empty. */
+    <T> Optional<T> parsed(String key, Function<String, T> parser) {
+        try {
+            return has(key) ? Optional.of(parser.apply(get(key).asText())) : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            reportError(key, get(key).asText(), String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
     }
 
     /** Returns a required value. If the value is missing, reports an error and returns empty. */

@@ -20,7 +20,7 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     static final String RSA_ALGORITHM = "jwks-rsa-algorithm";
     static final String ISSUER = "issuer";
     static final String BINDING = "require-token-binding";
-    static final String DISCOVERY = "discovery-credentials";
+    public static final String DISCOVERY = "discovery-credentials";
 
     public InputFile trustBundle() {
         return Objects.requireNonNull(files.get(BUNDLE));

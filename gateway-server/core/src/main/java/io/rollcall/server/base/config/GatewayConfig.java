@@ -17,9 +17,13 @@ import java.util.stream.Stream;
  *
  * @param settings the gateway-wide settings
  * @param ownSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
+ * @param explicitTimeouts the gateway's heartbeat interval and node timeout, each only if the operator has set it
  */
 public record GatewayConfig(
-        Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, NamespaceSettings> ownSettings) {
+        Settings settings,
+        List<NamespaceConfig> namespaces,
+        Map<NamespaceName, NamespaceSettings> ownSettings,
+        NamespaceSettings explicitTimeouts) {
     /** The names of the files in the data directory that each hold an issued certificate together with its key. */
     public static final String ISSUED_SERVER_FILE = "issued-server.pem";
 
@@ -51,15 +55,15 @@ public record GatewayConfig(
         return get(Setting.STORE).equals("etcd");
     }
 
-    /** Returns whether the gateway writes the file of {@code tls-certificate} and {@code tls-key} itself. */
+    /** Returns whether the gateway writes the file of {@code tls-certificate} and {@code tls-key-file} itself. */
     public boolean issuesServerCertificate() {
-        return get(Setting.TLS_CA_KEY).isPresent()
+        return get(Setting.TLS_CA_KEY_FILE).isPresent()
                 && get(Setting.TLS_CERTIFICATE).equals(get(Setting.DATA_DIR).resolve(ISSUED_SERVER_FILE));
     }
 
-    /** Returns whether the gateway writes the file of {@code peer-certificate} and {@code peer-key} itself. */
+    /** Returns whether the gateway writes the file of {@code peer-certificate} and {@code peer-key-file} itself. */
     public boolean issuesPeerCertificate() {
-        return get(Setting.TLS_CA_KEY).isPresent()
+        return get(Setting.TLS_CA_KEY_FILE).isPresent()
                 && get(Setting.PEER_CERTIFICATE)
                         .equals(Optional.of(get(Setting.DATA_DIR).resolve(ISSUED_PEER_FILE)));
     }
@@ -75,18 +79,11 @@ public record GatewayConfig(
 
     /** Returns the configured files that hold a private key, a password or a token. */
     public List<Path> secretFiles() {
-        Stream<Path> optional = Stream.of(
-                        Setting.MASTER_KEY,
-                        Setting.TLS_CA_KEY,
-                        Setting.CONSOLE_KEY,
-                        Setting.PEER_KEY,
-                        Setting.ETCD_KEY,
-                        Setting.ETCD_LOGIN,
-                        Setting.OIDC_CLIENT_SECRET,
-                        Setting.CONSOLE_ADMIN_PASSWORD,
-                        Setting.METRICS_TOKEN)
-                .flatMap(setting -> get(setting).stream());
-        return Stream.concat(Stream.of(get(Setting.TLS_KEY)), optional)
+        return Setting.all().stream()
+                .filter(Setting::isSecretFile)
+                .<Object>map(this::get)
+                .flatMap(value -> value instanceof Optional<?> optional ? optional.stream() : Stream.of(value))
+                .map(Path.class::cast)
                 .distinct()
                 .toList();
     }
@@ -119,7 +116,9 @@ public record GatewayConfig(
         for (Setting<?> setting : Setting.all()) {
             if (setting.isClusterWide() || setting.isPerNamespace()) {
                 String value = String.valueOf((setting.isReloadable() ? reloaded : this).get(setting));
-                common.put(setting.name(), Integer.toHexString(value.hashCode()));
+                // Setting a timeout to its default changes what a new managed namespace gets.
+                String origin = explicitTimeouts.has(setting) ? " (explicit)" : "";
+                common.put(setting.name(), Integer.toHexString((value + origin).hashCode()));
             }
         }
         return common;
@@ -131,7 +130,9 @@ public record GatewayConfig(
      */
     public List<String> settingsRequiringRestart(GatewayConfig changed) {
         return Setting.all().stream()
-                .filter(setting -> !setting.isReloadable() && !settings.isSame(setting, changed.settings))
+                .filter(setting -> !setting.isReloadable())
+                .filter(setting -> !settings.isSame(setting, changed.settings)
+                        || explicitTimeouts.has(setting) != changed.explicitTimeouts.has(setting))
                 .<String>map(Setting::name)
                 .toList();
     }

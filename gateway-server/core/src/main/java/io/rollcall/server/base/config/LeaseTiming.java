@@ -28,11 +28,18 @@ public record LeaseTiming(long intervalMillis, long timeoutMillis) {
     /**
      * Validates the values of one namespace. The minimum interval limits the load that a tenant causes. The minimum
      * timeout allows for a lost heartbeat, and for a gateway pause of two seconds, which may go undetected (T4).
+     *
+     * @param gatewayInterval the gateway-wide interval, which is allowed even if it is below the minimum
      */
-    public static LeaseTiming forNamespace(Duration interval, Duration timeout) {
-        requireRange("heartbeat-interval", interval, Duration.ofSeconds(1), Duration.ofHours(1));
-        requireRange("node-timeout", timeout, interval.multipliedBy(2).plusSeconds(3), MAX_TIMEOUT);
-        return of(interval, timeout);
+    static void requireNamespaceBounds(Duration interval, Duration timeout, Duration gatewayInterval) {
+        if (!interval.equals(gatewayInterval)) {
+            requireRange("heartbeat-interval", interval, Duration.ofSeconds(1), Duration.ofHours(1));
+        }
+        requireRange("node-timeout", timeout, minNamespaceTimeout(interval), MAX_TIMEOUT);
+    }
+
+    static Duration minNamespaceTimeout(Duration interval) {
+        return interval.multipliedBy(2).plusSeconds(3);
     }
 
     private static void requireRange(String name, Duration value, Duration min, Duration max) {

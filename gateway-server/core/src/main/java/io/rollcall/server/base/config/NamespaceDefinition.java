@@ -1,16 +1,43 @@
 package io.rollcall.server.base.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** One section of {@code namespaces:}, with the files that it names. */
-public record NamespaceDefinition(ExternalTrust trust, NamespaceSettings settings) {
+public sealed interface NamespaceDefinition {
     /** The section becomes part of a record, which must fit into one etcd request. */
-    private static final int MAX_SECTION_LENGTH = 16 * 1024;
+    int MAX_SECTION_LENGTH = 16 * 1024;
+
+    /** A namespace with its own CA and token issuer. */
+    record External(ExternalTrust trust, NamespaceSettings settings) implements NamespaceDefinition {}
+
+    /**
+     * A namespace whose credentials the gateway issues. An optional value is empty if the section omits it.
+     *
+     * @param kubernetes the rule's values by key, with the content of {@code jwks-ca}; an empty map removes the rule
+     */
+    record Managed(
+            NamespaceName name,
+            NamespaceSettings settings,
+            Optional<Duration> credentialLifetime,
+            Optional<Boolean> certificateOnlyDiscovery,
+            Optional<Map<String, String>> kubernetes)
+            implements NamespaceDefinition {
+        public static final String LIFETIME = "credential-lifetime";
+        public static final String KUBERNETES = "kubernetes";
+        public static final Duration DEFAULT_LIFETIME = Duration.ofHours(24);
+
+        /** Returns the part that corresponds to external trust, which determines who is admitted. */
+        public Managed trustOnly() {
+            return new Managed(name, NamespaceSettings.NONE, Optional.empty(), certificateOnlyDiscovery, kubernetes);
+        }
+    }
 
     /**
      * Parses a section that an administrator has sent. Never reads a file of this gateway.
@@ -18,16 +45,24 @@ public record NamespaceDefinition(ExternalTrust trust, NamespaceSettings setting
      * @param files the content of each file, by its path as the section writes it
      * @throws ConfigException if the section is invalid or names a file that was not sent
      */
-    public static NamespaceDefinition parse(String name, JsonNode section, Map<String, byte[]> files) {
+    static NamespaceDefinition parse(String name, JsonNode section, Map<String, byte[]> files) {
         ConfigErrors problems = new ConfigErrors();
         if (section.toString().length() > MAX_SECTION_LENGTH) {
             throw new ConfigException(List.of("the definition has more than " + MAX_SECTION_LENGTH + " characters"));
         }
         NamespaceReader reader = new NamespaceReader(name, section, Path.of(""), problems);
         NamespaceSettings settings = reader.settings();
+        if (reader.isManaged()) {
+            Optional<Managed> managed = reader.managed(settings, path -> sent(path, files));
+            problems.throwIfAny();
+            return managed.orElseThrow();
+        }
         Optional<NamespaceConfig> config = reader.trust();
+        if (!section.has(ExternalTrust.BUNDLE) && !section.has(ExternalTrust.JWKS)) {
+            problems.add("if the gateway should issue this namespace's credentials, set 'managed: true'");
+        }
         problems.throwIfAny();
-        return new NamespaceDefinition(
+        return new External(
                 config.orElseThrow().trust((key, path) -> sent(section.path(key).asText(), files)), settings);
     }
 

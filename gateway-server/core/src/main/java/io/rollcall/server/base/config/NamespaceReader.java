@@ -10,14 +10,25 @@ import static io.rollcall.server.base.config.ExternalTrust.JWKS_CA;
 import static io.rollcall.server.base.config.ExternalTrust.RSA_ALGORITHM;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.InputFile;
+import io.rollcall.text.Durations;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Builds a {@link NamespaceConfig} from one namespace's section of the configuration file. Each instance is used once,
+ * Reads one namespace's section of the configuration file or of an applied file. Each instance is used once,
  * by a single thread.
  */
 final class NamespaceReader {
@@ -32,7 +43,7 @@ final class NamespaceReader {
     NamespaceReader(String name, JsonNode section, Path directory, ConfigErrors problems) {
         this.name = name;
         this.keys = new ConfigSection(section, "namespaces." + name + ".", directory, problems);
-        this.quotas = new ConfigSection(keys.get("quotas"), "namespaces." + name + ".quotas.", directory, problems);
+        this.quotas = keys.section("quotas");
         this.problems = problems;
     }
 
@@ -56,8 +67,79 @@ final class NamespaceReader {
      * missing or invalid.
      */
     Optional<NamespaceConfig> trust() {
+        return reportingErrors(this::read);
+    }
+
+    /** The kind is explicit, so that a forgotten {@code trust-bundle} cannot create a CA. */
+    boolean isManaged() {
+        return flag("managed", false);
+    }
+
+    /** Like {@link #trust}, for a managed namespace. The function returns the file for a path in the section. */
+    Optional<Managed> managed(NamespaceSettings settings, Function<String, InputFile> files) {
+        return reportingErrors(() -> {
+            Managed managed = new Managed(
+                    new NamespaceName(name),
+                    settings,
+                    credentialLifetime(),
+                    certificateOnlyDiscovery(),
+                    kubernetesRule(files));
+            for (String key : List.of(BUNDLE, CRL, JWKS, JWKS_CA, RSA_ALGORITHM, ISSUER, BINDING)) {
+                if (keys.has(key)) {
+                    keys.reportError(key, "not allowed with 'managed: true' (remove one of the two keys)");
+                }
+            }
+            keys.rejectUnknownKeys();
+            return Optional.of(managed);
+        });
+    }
+
+    private Optional<Duration> credentialLifetime() {
+        return keys.parsed(
+                Managed.LIFETIME,
+                text -> text.equals(NamespaceSettings.DEFAULT) ? Managed.DEFAULT_LIFETIME : Durations.parse(text));
+    }
+
+    private Optional<Boolean> certificateOnlyDiscovery() {
+        return keys.parsed(DISCOVERY, text -> switch (text) {
+            case BOTH, NamespaceSettings.DEFAULT -> false;
+            case CERTIFICATE -> true;
+            default -> throw new IllegalArgumentException("expected " + BOTH + " or " + CERTIFICATE);
+        });
+    }
+
+    private Optional<Map<String, String>> kubernetesRule(Function<String, InputFile> files) {
+        if (!keys.get(Managed.KUBERNETES).isObject()) {
+            return keys.parsed(Managed.KUBERNETES, text -> switch (text) {
+                case "none", NamespaceSettings.DEFAULT -> Map.of();
+                default -> throw new IllegalArgumentException("expected a map, or none to remove the rule");
+            });
+        }
+        ConfigSection section = keys.section(Managed.KUBERNETES);
+        Map<String, String> rule = new HashMap<>();
+        Stream.concat(
+                        Stream.of("namespace", "service-account", "stateful-set", "node-ids"),
+                        Stream.of(ISSUER, JWKS, JWKS_CA).filter(section::has))
+                .forEach(key -> section.required(key).ifPresent(value -> rule.put(key, value)));
+        section.rejectUnknownKeys();
+        rule.computeIfPresent(
+                JWKS_CA,
+                (key, path) -> new String(
+                        files.apply(path).read(key, NamespaceDefinition.MAX_SECTION_LENGTH), StandardCharsets.UTF_8));
+        return Optional.of(Map.copyOf(rule));
+    }
+
+    private boolean flag(String key, boolean defaultValue) {
+        JsonNode value = keys.get(key);
+        if (!value.isMissingNode() && !value.isBoolean()) {
+            keys.reportError(key, value.asText(), "expected true or false");
+        }
+        return value.asBoolean(defaultValue);
+    }
+
+    private <T> Optional<T> reportingErrors(Supplier<Optional<T>> reader) {
         try {
-            return read();
+            return reader.get();
         } catch (IllegalArgumentException e) {
             problems.add("namespaces." + name + ": " + e.getMessage());
             return Optional.empty();
@@ -68,30 +150,17 @@ final class NamespaceReader {
         Optional<Path> bundle = keys.file(BUNDLE);
         Optional<KeySetConfig> jwks = keySet();
         Optional<Path> crl = keys.optionalFile(CRL);
-        JsonNode binding = keys.get(BINDING);
-        if (!binding.isMissingNode() && !binding.isBoolean()) {
-            keys.reportError(BINDING, binding.asText(), "expected true or false");
-        }
-        boolean requireBinding = binding.asBoolean(true);
+        boolean requireBinding = flag(BINDING, true);
         boolean isIssuerOmitted = !keys.has(ISSUER) && !requireBinding;
         Optional<String> issuer = isIssuerOmitted ? Optional.empty() : keys.required(ISSUER);
-        String discoveryCredentials = keys.get(DISCOVERY).asText(BOTH);
-        if (!discoveryCredentials.equals(BOTH) && !discoveryCredentials.equals(CERTIFICATE)) {
-            keys.reportError(DISCOVERY, discoveryCredentials, "expected " + BOTH + " or " + CERTIFICATE);
-        }
+        boolean certificateOnly = certificateOnlyDiscovery().orElse(false);
         keys.rejectUnknownKeys();
         NamespaceName valid = new NamespaceName(name);
         if (bundle.isEmpty() || jwks.isEmpty() || (issuer.isEmpty() && !isIssuerOmitted)) {
             return Optional.empty();
         }
-        return Optional.of(new NamespaceConfig(
-                valid,
-                bundle.get(),
-                crl,
-                jwks.get(),
-                issuer,
-                requireBinding,
-                discoveryCredentials.equals(CERTIFICATE)));
+        return Optional.of(
+                new NamespaceConfig(valid, bundle.get(), crl, jwks.get(), issuer, requireBinding, certificateOnly));
     }
 
     private Optional<KeySetConfig> keySet() {

@@ -2,11 +2,13 @@ package io.rollcall.server.base.config;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import io.rollcall.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The values that a namespace has for {@link Setting#ofNamespaces}, or changes to those values. For every other
@@ -17,8 +19,11 @@ import java.util.Map;
 public record NamespaceSettings(Map<String, String> values) {
     public static final NamespaceSettings NONE = new NamespaceSettings(Map.of());
 
-    /** The change that makes a namespace follow the gateway-wide value again. */
+    /** The change that selects the value that a new namespace of the same kind gets. */
     public static final String DEFAULT = "default";
+
+    private static final Duration MANAGED_TIMEOUT = Duration.ofSeconds(30);
+    private static final int HEARTBEATS_PER_TIMEOUT = 6;
 
     public NamespaceSettings {
         values = ImmutableSortedMap.copyOf(values);
@@ -32,25 +37,50 @@ public record NamespaceSettings(Map<String, String> values) {
     }
 
     /**
-     * Adds the timeouts with which a managed namespace starts, unless these values include them. A longer interval or a
-     * shorter timeout than the initial 5 s and 30 s changes the other value in proportion.
+     * Replaces each timeout that is absent or {@link #DEFAULT} with the one that a new managed namespace gets: the
+     * gateway's explicit value, or else 5 s and 30 s. A longer interval or a shorter timeout changes the other of these
+     * two in proportion.
+     *
+     * @param explicit the {@link GatewayConfig#explicitTimeouts}
      */
-    public NamespaceSettings withInitialTimeouts() {
-        Map<String, String> initial = new HashMap<>(values);
-        String timeout = initial.getOrDefault(Setting.NODE_TIMEOUT.name(), DEFAULT);
-        long seconds = timeout.equals(DEFAULT)
-                ? 5
-                : Setting.NODE_TIMEOUT.parse(timeout, Path.of("")).toSeconds() / 6;
-        String interval = initial.computeIfAbsent(
-                Setting.HEARTBEAT_INTERVAL.name(), name -> Math.max(1, Math.min(5, seconds)) + "s");
-        initial.putIfAbsent(Setting.NODE_TIMEOUT.name(), interval.equals(DEFAULT) ? DEFAULT : timeoutFor(interval));
-        return new NamespaceSettings(initial);
+    public NamespaceSettings withInitialTimeouts(NamespaceSettings explicit) {
+        Optional<Duration> ownInterval = duration(Setting.HEARTBEAT_INTERVAL);
+        Optional<Duration> ownTimeout = duration(Setting.NODE_TIMEOUT);
+        Optional<Duration> chosenTimeout = ownTimeout.or(() -> explicit.duration(Setting.NODE_TIMEOUT));
+        Duration interval = ownInterval
+                .or(() -> explicit.duration(Setting.HEARTBEAT_INTERVAL))
+                .orElse(intervalFor(chosenTimeout.orElse(MANAGED_TIMEOUT)));
+        Duration timeout =
+                chosenTimeout.orElse(Comparators.max(interval.multipliedBy(HEARTBEATS_PER_TIMEOUT), MANAGED_TIMEOUT));
+        if (ownInterval.isEmpty()
+                && ownTimeout.isEmpty()
+                && timeout.compareTo(LeaseTiming.minNamespaceTimeout(interval)) < 0) {
+            return this; // Only a gateway may have such a short timeout, so the namespace follows the gateway.
+        }
+        return with(Setting.HEARTBEAT_INTERVAL, Durations.format(interval))
+                .with(Setting.NODE_TIMEOUT, Durations.format(timeout));
     }
 
-    private static String timeoutFor(String interval) {
-        Duration sixHeartbeats =
-                Setting.HEARTBEAT_INTERVAL.parse(interval, Path.of("")).multipliedBy(6);
-        return Durations.format(Comparators.max(sixHeartbeats, Duration.ofSeconds(30)));
+    private static Duration intervalFor(Duration timeout) {
+        long seconds = Comparators.min(timeout, MANAGED_TIMEOUT).toSeconds() / HEARTBEATS_PER_TIMEOUT;
+        return Duration.ofSeconds(Math.max(1, seconds));
+    }
+
+    private Optional<Duration> duration(Setting<Duration> setting) {
+        return Optional.ofNullable(values.get(setting.name()))
+                .filter(text -> !text.equals(DEFAULT))
+                .map(Durations::parse);
+    }
+
+    /** Returns these values with the changes in their place. Unlike {@link #merge}, it keeps {@link #DEFAULT}. */
+    public NamespaceSettings withAll(NamespaceSettings changes) {
+        Map<String, String> all = new HashMap<>(values);
+        all.putAll(changes.values);
+        return new NamespaceSettings(all);
+    }
+
+    public boolean hasTimeouts() {
+        return has(Setting.HEARTBEAT_INTERVAL) || has(Setting.NODE_TIMEOUT);
     }
 
     public boolean has(Setting<?> setting) {
@@ -65,13 +95,14 @@ public record NamespaceSettings(Map<String, String> values) {
      * @throws IllegalArgumentException if a timeout is out of bounds; the message starts with its name
      */
     public NamespaceSettings merge(NamespaceSettings changes, Settings defaults) {
-        Map<String, String> merged = new HashMap<>(values);
-        merged.putAll(changes.values);
-        merged.values().removeIf(DEFAULT::equals);
-        NamespaceSettings result = new NamespaceSettings(merged);
+        NamespaceSettings result =
+                new NamespaceSettings(Maps.filterValues(withAll(changes).values, text -> !text.equals(DEFAULT)));
         Settings all = result.over(defaults);
-        if (result.has(Setting.HEARTBEAT_INTERVAL) || result.has(Setting.NODE_TIMEOUT)) {
-            LeaseTiming.forNamespace(all.get(Setting.HEARTBEAT_INTERVAL), all.get(Setting.NODE_TIMEOUT));
+        if (changes.hasTimeouts() && result.hasTimeouts()) {
+            LeaseTiming.requireNamespaceBounds(
+                    all.get(Setting.HEARTBEAT_INTERVAL),
+                    all.get(Setting.NODE_TIMEOUT),
+                    defaults.get(Setting.HEARTBEAT_INTERVAL));
             result = result.with(Setting.HEARTBEAT_INTERVAL, all.text(Setting.HEARTBEAT_INTERVAL))
                     .with(Setting.NODE_TIMEOUT, all.text(Setting.NODE_TIMEOUT));
         }

@@ -17,6 +17,9 @@ public final class NearestName {
     }
 
     private static Optional<String> find(String input, Collection<String> names) {
+        if (names.contains(input + Setting.SECRET_SUFFIX)) {
+            return Optional.of(input + Setting.SECRET_SUFFIX);
+        }
         LevenshteinDistance distance = LevenshteinDistance.getDefaultInstance();
         return names.stream()
                 .filter(name -> distance.apply(input, name) <= MAX_EDIT_DISTANCE)

@@ -30,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the setting's value
  */
 public final class Setting<T> {
+    /** Ends the name of every setting that names a secret's file, and of no other. */
+    static final String SECRET_SUFFIX = "-file";
+
     private static final String BOOLEAN = "BOOL";
+    private static final String DURATION = "DURATION";
 
     /** All settings. The constructor adds each of the setting constants below to this list. */
     private static final List<Setting<?>> DECLARED = new ArrayList<>();
@@ -113,11 +117,11 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
             optionalPath("etcd-certificate", "PEM file with the gateway's client certificate for etcd.");
 
-    public static final Setting<Optional<Path>> ETCD_KEY =
-            optionalPath("etcd-key", "PEM file with the private key for etcd-certificate.");
+    public static final Setting<Optional<Path>> ETCD_KEY_FILE =
+            optionalPath("etcd-key-file", "PEM file with the private key for etcd-certificate.");
     /** The value is empty if etcd does not use password authentication. */
-    public static final Setting<Optional<Path>> ETCD_LOGIN =
-            optionalPath("etcd-login", "File with the user:password for etcd.");
+    public static final Setting<Optional<Path>> ETCD_LOGIN_FILE =
+            optionalPath("etcd-login-file", "File with the user:password for etcd.");
 
     public static final Setting<String> ETCD_PREFIX = new Setting<>(
             "etcd-prefix",
@@ -149,7 +153,7 @@ public final class Setting<T> {
                     (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(duration(text, "0s", "1h")),
                     "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
                             + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.",
-                    "DURATION")
+                    DURATION)
             .clusterWide();
 
     public static final Setting<Integer> PEER_PORT = number(
@@ -182,9 +186,9 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
             "peer-certificate",
             "PEM file with the certificate that this gateway presents to other gateways. Required if store is etcd,"
-                    + " unless tls-ca-key is set.");
-    public static final Setting<Optional<Path>> PEER_KEY =
-            optionalPath("peer-key", "PEM file with the private key for peer-certificate.");
+                    + " unless tls-ca-key-file is set.");
+    public static final Setting<Optional<Path>> PEER_KEY_FILE =
+            optionalPath("peer-key-file", "PEM file with the private key for peer-certificate.");
     public static final Setting<Optional<Path>> PEER_CA = optionalPath(
             "peer-ca",
             "PEM file with the CAs that verify other gateways. Required if store is etcd. Defaults to tls-ca if the"
@@ -219,7 +223,7 @@ public final class Setting<T> {
                     "30s",
                     "20ms",
                     "1h",
-                    "Interval at which nodes send heartbeats.")
+                    "Interval at which nodes send heartbeats. If not set, a new managed namespace gets 5s.")
             .clusterWide();
     public static final Setting<Duration> NODE_TIMEOUT = duration(
                     "node-timeout",
@@ -227,18 +231,18 @@ public final class Setting<T> {
                     "300s",
                     "100ms",
                     Durations.format(LeaseTiming.MAX_TIMEOUT),
-                    "Time without a heartbeat after which a node fails. Must exceed heartbeat-interval.")
+                    "Time without a heartbeat after which a node fails. Must exceed heartbeat-interval. If not set,"
+                            + " a new managed namespace gets six intervals, but at least 30s.")
             .clusterWide();
     /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
     public static final Setting<Optional<Duration>> SUSPECT_AFTER = new Setting<Optional<Duration>>(
                     "suspect-after",
                     ReloadMode.AT_START,
                     "",
-                    (text, directory) ->
-                            text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(withSeconds(text))),
+                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(text)),
                     "Time without a heartbeat after which a node is suspected. Must not exceed node-timeout. Defaults"
                             + " to 2.5 times heartbeat-interval. Scales with a namespace's own interval.",
-                    "DURATION")
+                    DURATION)
             .clusterWide();
 
     public static final Setting<Duration> FAILED_RETENTION = duration(
@@ -269,12 +273,12 @@ public final class Setting<T> {
             "tls-certificate",
             ReloadMode.LIVE,
             null,
-            "PEM file with the gateway's server certificate chain. Not needed if tls-ca-key is set.");
-    public static final Setting<Path> TLS_KEY = path(
-            "tls-key",
+            "PEM file with the gateway's server certificate chain. Not needed if tls-ca-key-file is set.");
+    public static final Setting<Path> TLS_KEY_FILE = path(
+            "tls-key-file",
             ReloadMode.LIVE,
             null,
-            "PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if tls-ca-key is"
+            "PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if tls-ca-key-file is"
                     + " set.");
     public static final Setting<String> TRUST_DOMAIN = text(
                     "trust-domain", ReloadMode.LIVE, null, "SPIFFE trust domain of all client certificates.")
@@ -370,8 +374,8 @@ public final class Setting<T> {
                     "Idle time after which the gateway sends a keepalive ping.");
 
     /** The value is empty if the gateway issues no credentials. */
-    public static final Setting<Optional<Path>> MASTER_KEY = optionalPath(
-            "master-key",
+    public static final Setting<Optional<Path>> MASTER_KEY_FILE = optionalPath(
+            "master-key-file",
             "File with the key that encrypts the CAs of managed namespaces. All gateways need the same key."
                     + " Enrollment is disabled if not set.");
 
@@ -381,7 +385,7 @@ public final class Setting<T> {
             Integer.toString(JoinToken.DEFAULT_PORT),
             0,
             65535,
-            "HTTPS port on which nodes enroll and renew their credentials. Open only if master-key is set. Use 0 to"
+            "HTTPS port on which nodes enroll and renew their credentials. Open only if master-key-file is set. Use 0 to"
                     + " pick a free port.");
     public static final Setting<List<PublicAddress>> PUBLIC_ADDRESSES = new Setting<>(
             "public-addresses",
@@ -389,7 +393,7 @@ public final class Setting<T> {
             "",
             (text, directory) -> list(text, PublicAddress::parse),
             "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Required if"
-                    + " master-key is set.",
+                    + " master-key-file is set.",
             "LIST");
     public static final Setting<List<PublicAddress>> ENROLL_ADDRESSES = new Setting<>(
             "enroll-addresses",
@@ -402,10 +406,10 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> TLS_CA = optionalPath(
             "tls-ca",
             "PEM file with the CAs with which enrolled nodes verify the gateway. Changes are reloaded. Required if"
-                    + " master-key is set.");
+                    + " master-key-file is set.");
     /** The value is empty if the gateway issues none of its own certificates. */
-    public static final Setting<Optional<Path>> TLS_CA_KEY = optionalPath(
-            "tls-ca-key",
+    public static final Setting<Optional<Path>> TLS_CA_KEY_FILE = optionalPath(
+            "tls-ca-key-file",
             "PEM file with the private key of the first certificate in tls-ca. With this key, the gateway issues and"
                     + " renews its own tls-certificate and peer-certificate, unless they are set.");
 
@@ -422,8 +426,8 @@ public final class Setting<T> {
             ReloadMode.LIVE,
             "PEM file with a certificate chain for browsers, which only the console port presents.");
 
-    public static final Setting<Optional<Path>> CONSOLE_KEY =
-            optionalPath("console-key", ReloadMode.LIVE, "PEM file with the private key for console-certificate.");
+    public static final Setting<Optional<Path>> CONSOLE_KEY_FILE =
+            optionalPath("console-key-file", ReloadMode.LIVE, "PEM file with the private key for console-certificate.");
 
     /** The value is empty if browsers connect directly to the console port. */
     public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(
@@ -431,12 +435,12 @@ public final class Setting<T> {
             ReloadMode.AT_START,
             "",
             (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.origin(text)),
-            "External URL of a console behind a proxy, as https://HOST or https://HOST:PORT.",
+            "URL of a proxied console, as https://HOST[:PORT].",
             "URL");
 
     /** If the value is empty, the gateway generates a one-time password. */
-    public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD = optionalPath(
-            "console-admin-password",
+    public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD_FILE = optionalPath(
+            "console-admin-password-file",
             "File with the initial password of the first user, admin. If not set, the gateway writes a one-time"
                     + " password to data-dir.");
 
@@ -451,8 +455,8 @@ public final class Setting<T> {
             "HASH");
 
     /** If the value is empty, the gateway generates a token. */
-    public static final Setting<Optional<Path>> METRICS_TOKEN = optionalPath(
-            "metrics-token",
+    public static final Setting<Optional<Path>> METRICS_TOKEN_FILE = optionalPath(
+            "metrics-token-file",
             "File with the bearer token for /metrics, which needs at least 32 characters. Changes are reloaded. If"
                     + " not set, the gateway writes a token to data-dir.");
 
@@ -470,8 +474,8 @@ public final class Setting<T> {
             text("oidc-client-id", ReloadMode.AT_START, "rollcall", "Client ID of the console at the OIDC provider.");
 
     /** The value is empty if the console is a public OAuth client, which has no secret. */
-    public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET = optionalPath(
-            "oidc-client-secret",
+    public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET_FILE = optionalPath(
+            "oidc-client-secret-file",
             "File with the console's OIDC client secret. If not set, the console relies only on PKCE.");
 
     /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
@@ -512,20 +516,14 @@ public final class Setting<T> {
 
     public static final Setting<Integer> QUOTA_NODES = number(
             "quota-nodes", ReloadMode.LIVE, "10000", 1, 10_000_000, "Maximum number of live nodes per namespace.");
-    public static final Setting<Integer> QUOTA_WATCHERS = number(
-            "quota-watchers",
-            ReloadMode.LIVE,
-            "10000",
-            0,
-            10_000_000,
-            "Maximum number of open watches per namespace on each gateway, including xDS streams.");
     public static final Setting<Integer> QUOTA_CONNECTIONS = number(
             "quota-connections",
             ReloadMode.LIVE,
             "10000",
             1,
             1_000_000,
-            "Maximum number of open connections per namespace on each gateway.");
+            "Maximum number of open connections per namespace on each gateway. The limits on watches, calls and"
+                    + " their memory are proportional to this value, but never lower than for 1000 connections.");
     public static final Setting<Integer> QUOTA_NODE_IDS = number(
             "quota-node-ids",
             ReloadMode.LIVE,
@@ -533,28 +531,6 @@ public final class Setting<T> {
             1,
             100_000_000,
             "Maximum number of distinct node ids that a namespace may ever use.");
-    public static final Setting<Integer> QUOTA_CALLS = number(
-            "quota-calls",
-            ReloadMode.LIVE,
-            "25000",
-            1,
-            10_000_000,
-            "Maximum number of concurrent calls per namespace on each gateway, including streams.");
-    public static final Setting<Long> QUOTA_CALL_MEMORY = size(
-            "quota-call-memory",
-            ReloadMode.LIVE,
-            "128MiB",
-            "64KiB",
-            "64GiB",
-            "Maximum memory held by open calls per namespace on each gateway. Each call counts as 4 KiB plus"
-                    + " the size of its headers.");
-    public static final Setting<Long> QUOTA_BUFFERED_BYTES = size(
-            "quota-buffered-bytes",
-            ReloadMode.LIVE,
-            "64MiB",
-            "64KiB",
-            "16GiB",
-            "Maximum size of unread responses and partly received requests per namespace on each gateway.");
     public static final Setting<Long> QUOTA_METADATA = size(
             "quota-metadata",
             ReloadMode.LIVE,
@@ -673,13 +649,7 @@ public final class Setting<T> {
     private static Setting<Duration> duration(
             String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
         return new Setting<>(
-                        name,
-                        reloadMode,
-                        defaultValue,
-                        (text, directory) ->
-                                duration(defaultValue.matches("\\d+s") ? withSeconds(text) : text, min, max),
-                        help,
-                        "DURATION")
+                        name, reloadMode, defaultValue, (text, directory) -> duration(text, min, max), help, DURATION)
                 .withRange(min, max);
     }
 
@@ -803,9 +773,13 @@ public final class Setting<T> {
         return duration;
     }
 
-    /** Applies only to settings that are usually given in seconds, so that a retention of "90" is not taken as 90 s. */
-    private static String withSeconds(String text) {
-        return text.matches("[\\d.]+") ? text + "s" : text;
+    /**
+     * Converts an option's value to the syntax of the file. Legacy start scripts give durations in plain seconds. The
+     * audit log's retention needs a unit, because taking 90 days as 90 seconds would delete the log.
+     */
+    String fromOption(String text) {
+        boolean isSeconds = valueLabel.equals(DURATION) && !equals(AUDIT_RETENTION) && text.matches("[\\d.]+");
+        return isSeconds ? text + "s" : text;
     }
 
     private static Long size(String text, String min, String max) {
@@ -892,6 +866,11 @@ public final class Setting<T> {
     boolean isPerNamespace() {
         return isQuota()
                 || List.of(HEARTBEAT_INTERVAL, NODE_TIMEOUT, BOOTSTRAP_POLICY).contains(this);
+    }
+
+    /** Returns whether the value is the path of a private key, a password or a token. */
+    public boolean isSecretFile() {
+        return name.endsWith(SECRET_SUFFIX);
     }
 
     public boolean isQuota() {

@@ -19,9 +19,9 @@ public enum SettingGroup {
     AUTHENTICATION(
             "TLS and authentication",
             Setting.TLS_CERTIFICATE,
-            Setting.TLS_KEY,
+            Setting.TLS_KEY_FILE,
             Setting.TLS_CA,
-            Setting.TLS_CA_KEY,
+            Setting.TLS_CA_KEY_FILE,
             Setting.FORCE_TLS_CA,
             Setting.TLS_MIN_VERSION,
             Setting.TRUST_DOMAIN,
@@ -30,7 +30,11 @@ public enum SettingGroup {
             Setting.JWKS_REFRESH,
             Setting.JWKS_OUTAGE_TOLERANCE),
     ENROLLMENT(
-            "Enrollment", Setting.MASTER_KEY, Setting.ENROLL_PORT, Setting.PUBLIC_ADDRESSES, Setting.ENROLL_ADDRESSES),
+            "Enrollment",
+            Setting.MASTER_KEY_FILE,
+            Setting.ENROLL_PORT,
+            Setting.PUBLIC_ADDRESSES,
+            Setting.ENROLL_ADDRESSES),
     FAILURE_DETECTION(
             "Failure detection",
             Setting.HEARTBEAT_INTERVAL,
@@ -52,14 +56,14 @@ public enum SettingGroup {
     CONSOLE(
             "Console",
             Setting.CONSOLE_CERTIFICATE,
-            Setting.CONSOLE_KEY,
+            Setting.CONSOLE_KEY_FILE,
             Setting.CONSOLE_URL,
-            Setting.CONSOLE_ADMIN_PASSWORD,
+            Setting.CONSOLE_ADMIN_PASSWORD_FILE,
             Setting.ADMIN_TOKEN_SHA256,
-            Setting.METRICS_TOKEN,
+            Setting.METRICS_TOKEN_FILE,
             Setting.OIDC_ISSUER,
             Setting.OIDC_CLIENT_ID,
-            Setting.OIDC_CLIENT_SECRET,
+            Setting.OIDC_CLIENT_SECRET_FILE,
             Setting.OIDC_CA,
             Setting.OIDC_SCOPES,
             Setting.OIDC_GROUPS_CLAIM,
@@ -70,8 +74,8 @@ public enum SettingGroup {
             Setting.ETCD_ENDPOINTS,
             Setting.ETCD_CA,
             Setting.ETCD_CERTIFICATE,
-            Setting.ETCD_KEY,
-            Setting.ETCD_LOGIN,
+            Setting.ETCD_KEY_FILE,
+            Setting.ETCD_LOGIN_FILE,
             Setting.ETCD_PREFIX,
             Setting.ETCD_COMPACT),
     GATEWAY_CLUSTER(
@@ -82,7 +86,7 @@ public enum SettingGroup {
             Setting.ADVERTISE_HOST,
             Setting.ADVERTISE_PORTS,
             Setting.PEER_CERTIFICATE,
-            Setting.PEER_KEY,
+            Setting.PEER_KEY_FILE,
             Setting.PEER_CA,
             Setting.PEER_CRL);
 

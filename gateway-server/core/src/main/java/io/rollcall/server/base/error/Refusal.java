@@ -62,15 +62,15 @@ public enum Refusal {
     TOO_MUCH_METADATA(Code.RESOURCE_EXHAUSTED),
     /** The namespace has reached quota-connections, or the port has no connections left. */
     TOO_MANY_CONNECTIONS(Code.RESOURCE_EXHAUSTED),
-    /** The namespace has reached quota-calls. */
+    /** The namespace has reached its limit of open calls, which quota-connections determines. */
     TOO_MANY_CALLS(Code.RESOURCE_EXHAUSTED),
-    /** The namespace has reached quota-call-memory. Close streams, or send smaller headers. */
+    /** The namespace uses all call memory that quota-connections allows. Close streams, or send smaller headers. */
     TOO_MUCH_CALL_MEMORY(Code.RESOURCE_EXHAUSTED),
-    /** The reply would exceed quota-buffered-bytes. Read pending replies, or request smaller pages. */
+    /** The reply exceeds the buffer that quota-connections allows. Read pending replies, or request smaller pages. */
     RESPONSE_BUFFER_FULL(Code.RESOURCE_EXHAUSTED),
-    /** The request would exceed quota-buffered-bytes. Finish or cancel partly sent requests. */
+    /** The request exceeds the buffer that quota-connections allows. Finish or cancel partly sent requests. */
     REQUEST_BUFFER_FULL(Code.RESOURCE_EXHAUSTED),
-    /** The namespace has reached quota-watchers. */
+    /** The namespace has reached its limit of open watches, which quota-connections determines. */
     TOO_MANY_WATCHERS(Code.RESOURCE_EXHAUSTED),
     /** The namespace or node has exceeded a rate limit, or too many writes are queued. */
     RATE_EXCEEDED(Code.RESOURCE_EXHAUSTED),

@@ -1,5 +1,6 @@
 package io.rollcall.server.base.system;
 
+import io.rollcall.text.PastedSecrets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,9 +27,12 @@ public final class SmallFile {
     /**
      * Reads a password or a token, without the white space around it.
      *
-     * @throws IOException if the file cannot be read; the message names the setting and the file, and gives a remedy
+     * @throws IOException if the file cannot be read; the message names the setting, and the file if it exists
      */
     public static String secret(String setting, Path file) throws IOException {
+        if (!Files.exists(file)) {
+            throw new IOException(setting + ": " + PastedSecrets.NO_SUCH_FILE);
+        }
         try {
             return new String(bytes(file), StandardCharsets.UTF_8).strip();
         } catch (IOException e) {

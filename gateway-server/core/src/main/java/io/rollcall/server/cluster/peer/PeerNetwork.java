@@ -70,7 +70,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
         this.alarms = reports.alarms();
         // Start watching the TLS files before they are read, so that a change in between is not missed.
         FileWatch watch = FileWatch.loaded(
-                Stream.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY, Setting.PEER_CA, Setting.PEER_CRL)
+                Stream.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY_FILE, Setting.PEER_CA, Setting.PEER_CRL)
                         .flatMap(setting -> config.get(setting).stream())
                         .toList());
         this.trust = new PeerTrust(config, base.clock());

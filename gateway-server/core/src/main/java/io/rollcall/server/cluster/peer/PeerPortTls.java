@@ -84,14 +84,14 @@ public final class PeerPortTls {
      * @throws IllegalArgumentException if settings are missing; the message names them
      */
     public static void requireConfigured(GatewayConfig config) {
-        List<String> missing = Stream.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY, Setting.PEER_CA)
+        List<String> missing = Stream.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY_FILE, Setting.PEER_CA)
                 .filter(setting -> config.get(setting).isEmpty())
                 .map(Setting::name)
                 .toList();
         if (!missing.isEmpty()) {
             throw new IllegalArgumentException(String.join(", ", missing)
                     + ": missing (store is etcd, so gateways connect to each other with mutual TLS; set peer-ca, and"
-                    + " either peer-certificate and peer-key, or tls-ca-key to issue them)");
+                    + " either peer-certificate and peer-key-file, or tls-ca-key-file to issue them)");
         }
     }
 
@@ -106,7 +106,8 @@ public final class PeerPortTls {
         }
         ServerCertificate.check(
                 config.get(Setting.PEER_CERTIFICATE).orElseThrow(),
-                config.get(Setting.PEER_KEY).orElseThrow(),
+                config.get(Setting.PEER_KEY_FILE).orElseThrow(),
+                Setting.PEER_KEY_FILE,
                 clock.instant(),
                 problems);
         problems.check(() -> new PeerPortTls(config, new PeerTrust(config, clock), clock).id());
@@ -115,7 +116,8 @@ public final class PeerPortTls {
     private ServerCertificate load() {
         return ServerCertificate.load(
                 config.get(Setting.PEER_CERTIFICATE).orElseThrow(),
-                config.get(Setting.PEER_KEY).orElseThrow(),
+                config.get(Setting.PEER_KEY_FILE).orElseThrow(),
+                Setting.PEER_KEY_FILE,
                 clock.instant());
     }
 

@@ -49,7 +49,7 @@ public final class OwnCertificates {
     private OwnCertificates(GatewayConfig config, Clock clock) {
         this.startupConfig = config;
         this.clock = clock;
-        Optional<Path> key = config.get(Setting.TLS_CA_KEY);
+        Optional<Path> key = config.get(Setting.TLS_CA_KEY_FILE);
         this.caFiles =
                 FileWatch.loaded(key.map(file -> List.of(caFile(config), file)).orElse(List.of()));
         this.advertisedHost = key.isPresent() ? AdvertisedHost.chooseName(config, new LocalNetwork()) : "";
@@ -58,7 +58,7 @@ public final class OwnCertificates {
     }
 
     /**
-     * Issues the certificates for a start, if {@code tls-ca-key} is set. The data directory must be locked.
+     * Issues the certificates for a start, if {@code tls-ca-key-file} is set. The data directory must be locked.
      *
      * @throws IllegalArgumentException if the CA cannot be used, or does not verify an external server certificate
      */
@@ -84,7 +84,8 @@ public final class OwnCertificates {
     }
 
     private static GatewayCa loadCa(GatewayConfig config, Clock clock) {
-        return GatewayCa.load(caFile(config), config.get(Setting.TLS_CA_KEY).orElseThrow(), clock);
+        return GatewayCa.load(
+                caFile(config), config.get(Setting.TLS_CA_KEY_FILE).orElseThrow(), clock);
     }
 
     private static Path caFile(GatewayConfig config) {
@@ -138,7 +139,7 @@ public final class OwnCertificates {
 
     private List<String> serverHosts(GatewayConfig config) {
         if (!config.issuesServerCertificate()
-                || startupConfig.get(Setting.TLS_CA_KEY).isEmpty()) {
+                || startupConfig.get(Setting.TLS_CA_KEY_FILE).isEmpty()) {
             return List.of();
         }
         return Stream.of(

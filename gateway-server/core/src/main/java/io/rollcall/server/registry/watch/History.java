@@ -218,9 +218,8 @@ final class History {
         }
         if (watchers.size() >= maxWatchers.getAsInt()) {
             throw Refusal.TOO_MANY_WATCHERS
-                    .because("this namespace already has " + watchers.size()
-                            + " open watches (quota-watchers allows "
-                            + maxWatchers.getAsInt() + ")")
+                    .because("this namespace already has " + watchers.size() + " open watches (limit: "
+                            + maxWatchers.getAsInt() + ", derived from quota-connections)")
                     .retryAfter(RETRY_WHEN_FULL);
         }
         watchers.add(watcher);

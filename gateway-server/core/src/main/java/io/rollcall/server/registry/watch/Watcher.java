@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The base class for streams that send a namespace's changes to a client. A watcher counts against
- * {@code quota-watchers} until it is stopped.
+ * {@code Quotas.watchers} until it is stopped.
  *
  * <p>Sending is scheduled after every change in the namespace, and whenever any thread calls {@link #wake}. Messages
  * are sent on the {@link Feed}'s thread pool, by one thread at a time.
@@ -91,7 +91,7 @@ public abstract class Watcher {
         return isStopped;
     }
 
-    /** Unsubscribes this watcher and stops counting it against {@code quota-watchers}, without notifying the client. */
+    /** Unsubscribes this watcher and stops counting it against {@code Quotas.watchers}, without notifying the client. */
     public final void stop() {
         isStopped = true;
         history.release(this);

@@ -37,7 +37,7 @@ public record EtcdAddress(
                         .toList(),
                 config.get(Setting.ETCD_CA),
                 config.get(Setting.ETCD_CERTIFICATE),
-                config.get(Setting.ETCD_KEY),
-                config.get(Setting.ETCD_LOGIN));
+                config.get(Setting.ETCD_KEY_FILE),
+                config.get(Setting.ETCD_LOGIN_FILE));
     }
 }

@@ -8,8 +8,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.etcd.AuthGrpc;
 import io.rollcall.etcd.AuthenticateRequest;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.SmallFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -64,16 +65,18 @@ final class EtcdLogin {
 
     AuthenticateRequest readCredentials() throws EtcdException {
         try {
-            String[] parts = Files.readString(file).strip().split(":", 2);
+            String[] parts =
+                    SmallFile.secret(Setting.ETCD_LOGIN_FILE.name(), file).split(":", 2);
             if (parts.length < 2) {
-                throw new IOException(file + " does not contain credentials in the form \"user:password\"");
+                throw new IOException(Setting.ETCD_LOGIN_FILE + ": " + file
+                        + " does not contain credentials in the form \"user:password\"");
             }
             return AuthenticateRequest.newBuilder()
                     .setName(parts[0])
                     .setPassword(parts[1])
                     .build();
         } catch (IOException e) {
-            throw new EtcdException("etcd-login cannot be read (" + e.getMessage() + ")", true, e);
+            throw new EtcdException(String.valueOf(e.getMessage()), true, e);
         }
     }
 

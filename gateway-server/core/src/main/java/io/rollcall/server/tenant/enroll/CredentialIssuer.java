@@ -68,6 +68,6 @@ record CredentialIssuer(
         return authorities
                 .signer(namespace.ref(), authority)
                 .orElseThrow(() -> Reason.WRONG_MASTER_KEY.because("the gateway's master key does not decrypt the"
-                        + " namespace's CA; its administrator must install the correct master-key file"));
+                        + " namespace's CA; its administrator must install the correct master-key-file"));
     }
 }

@@ -25,7 +25,6 @@ import io.rollcall.server.tenant.kubernetes.LocalCluster;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.namespace.ServedNamespaces;
 import io.rollcall.server.tenant.state.Authorities;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.Identities;
 import io.rollcall.server.tenant.state.JoinTokens;
@@ -98,7 +97,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         Clock clock = base.clock();
         SecureRandom random = new SecureRandom();
         Supplier<IdentityConfig> identity = () -> config.identity();
-        Optional<Path> keyFile = config.get(Setting.MASTER_KEY);
+        Optional<Path> keyFile = config.get(Setting.MASTER_KEY_FILE);
         Optional<Authorities> authorities = keyFile.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Authorities(MasterKey.load(keyFile.get()), clock));
@@ -126,7 +125,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities, restoredAt), store);
         uptime = authorities.isEmpty() ? Optional.empty() : Optional.of(new Uptime(store, identities, clock));
         served = new ServedNamespaces(state, loader, quotas, () -> config, reports.alarms(), clock);
-        editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);
+        editor = new NamespaceEditor(namespaces, served, loader, () -> config, random, clock);
 
         kubernetesKeys = new KubernetesKeys(
                 LocalCluster.ofThisProcess(),
@@ -153,7 +152,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             return new Issuing(enroller, endpoint, rollout);
         });
         chainGuard = issuing.map(parts -> new ServerChainGuard(store, state, parts.endpoint(), clock));
-        acceptServerCertificate(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+        acceptServerCertificate(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE));
     }
 
     /**
@@ -169,7 +168,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     /** Loads the master key as a start would, without reading the store. */
     public static void checkCredentials(GatewayConfig config, Problems problems) {
-        config.get(Setting.MASTER_KEY).ifPresent(file -> problems.check(() -> MasterKey.load(file)));
+        config.get(Setting.MASTER_KEY_FILE).ifPresent(file -> problems.check(() -> MasterKey.load(file)));
     }
 
     /** Starts to follow changes. Call this method once the registry and the ports are open. */
@@ -249,13 +248,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         }
     }
 
-    /** @throws ChangeRefusedException if this gateway could never fetch the keys for the rule */
-    public void requireUsable(KubernetesRule rule) throws ChangeRefusedException {
-        try {
-            kubernetesKeys.check(rule);
-        } catch (IllegalArgumentException e) {
-            throw new ChangeRefusedException(String.valueOf(e.getMessage()));
-        }
+    /** @throws IllegalArgumentException if this gateway could never fetch the keys for the rule */
+    public void requireUsable(KubernetesRule rule) {
+        kubernetesKeys.check(rule);
     }
 
     /** Like {@link #applyChanges}, but first reads the namespace's record from the store. */
@@ -267,13 +262,14 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     @Override
     public void configure(GatewayConfig changed) {
         // The master key is read only at startup. A file without one may also lack the addresses that nodes need.
-        if (issuing.isEmpty() || changed.get(Setting.MASTER_KEY).isPresent()) {
+        if (issuing.isEmpty() || changed.get(Setting.MASTER_KEY_FILE).isPresent()) {
             config = changed;
         } else {
             config = new GatewayConfig(
                     changed.settings().with(Setting.PUBLIC_ADDRESSES, config.get(Setting.PUBLIC_ADDRESSES)),
                     changed.namespaces(),
-                    changed.ownSettings());
+                    changed.ownSettings(),
+                    changed.explicitTimeouts());
         }
         applyChanges();
     }

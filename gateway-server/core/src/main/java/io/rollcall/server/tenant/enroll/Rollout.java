@@ -56,7 +56,7 @@ public final class Rollout {
 
     /** @throws IllegalArgumentException if the change replaces every address, so that one typo would cut off all nodes */
     public void requireKeepsAnAddress(GatewayConfig changed) {
-        if (changed.get(Setting.MASTER_KEY).isPresent()
+        if (changed.get(Setting.MASTER_KEY_FILE).isPresent()
                 && Collections.disjoint(endpoint.targets(), endpoint.targetsIn(changed))
                 && state.enrolled(clock.instant()).findAny().isPresent()) {
             throw new IllegalArgumentException("public-addresses: enrolled nodes connect to "

@@ -6,15 +6,20 @@ import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.WatchedFiles.Outcome;
 import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.Administrator;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.Conflicts;
 import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.ManagedNamespaces.NameCheck;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NamespaceRecord.Source;
@@ -29,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,11 +46,13 @@ import org.jspecify.annotations.Nullable;
  * record then stays (I3).
  */
 public final class NamespaceEditor {
+    private final ManagedNamespaces managed;
     private final Namespaces records;
     private final ServedNamespaces served;
     private final TrustPolicyLoader loader;
     private final Supplier<GatewayConfig> config;
     private final LeaseTiming timingAtStart;
+    private final NamespaceSettings explicitTimeouts;
     private final SecureRandom random;
     private final Clock clock;
 
@@ -61,17 +69,19 @@ public final class NamespaceEditor {
     private record Draft(@Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> chunks) {}
 
     public NamespaceEditor(
-            Namespaces records,
+            ManagedNamespaces managed,
             ServedNamespaces served,
             TrustPolicyLoader loader,
             Supplier<GatewayConfig> config,
             SecureRandom random,
             Clock clock) {
-        this.records = records;
+        this.managed = managed;
+        this.records = managed.records();
         this.served = served;
         this.loader = loader;
         this.config = config;
         this.timingAtStart = config.get().settings().leaseTiming().orElseThrow();
+        this.explicitTimeouts = config.get().explicitTimeouts();
         this.random = random;
         this.clock = clock;
     }
@@ -81,6 +91,18 @@ public final class NamespaceEditor {
         return config.get().namespaceDefaults().with(timingAtStart);
     }
 
+    /** Adds the timeouts that a new managed namespace gets, unless others are requested. */
+    public NamespaceSettings withInitialTimeouts(NamespaceSettings requested) {
+        return requested.withInitialTimeouts(explicitTimeouts);
+    }
+
+    /** Returns the namespace's settings after the changes, in which "default" depends on the namespace's kind. */
+    public NamespaceSettings merge(NamespaceRecord namespace, NamespaceSettings changes) {
+        NamespaceSettings current = namespace.settings();
+        boolean needsTimeouts = namespace.issued() != null && changes.hasTimeouts();
+        return current.merge(needsTimeouts ? withInitialTimeouts(current.withAll(changes)) : changes, defaults());
+    }
+
     /**
      * Creates a namespace with external trust, or replaces its trust and changes the settings that the definition has.
      *
@@ -88,7 +110,7 @@ public final class NamespaceEditor {
      * @param newName decides whether a namespace that does not exist may be created
      */
     public Result apply(
-            Administrator by, NamespaceDefinition definition, boolean trustOnly, Step last, NameCheck newName)
+            Administrator by, NamespaceDefinition.External definition, boolean trustOnly, Step last, NameCheck newName)
             throws IOException, ChangeRefusedException {
         ExternalTrust trust = definition.trust();
         return Conflicts.retry(() -> {
@@ -107,11 +129,7 @@ public final class NamespaceEditor {
                     trustOnly ? settings : settings.merge(definition.settings(), defaults()));
             Result result = new Result(isNew, draft.next().changesSince(isNew ? null : previous));
             if (last != Step.COMPARE) {
-                List<Change> conditions = by.conditions();
-                if (isNew) {
-                    records.requireRoom();
-                    conditions = by.and(newName.requireUnused(trust.name()));
-                }
+                List<Change> conditions = isNew ? requireCanCreate(by, trust.name(), newName) : by.conditions();
                 requireCanReplace(draft, trust, loader.validate(config.get().identity(), trust));
                 loader.probeKeys(config.get().identity(), trust, true);
                 if (last == Step.STORE) {
@@ -123,8 +141,78 @@ public final class NamespaceEditor {
         });
     }
 
+    /**
+     * Like {@link #apply}, for a managed namespace. An existing namespace keeps its CAs.
+     *
+     * @param ruleCheck validates a new or changed Kubernetes rule
+     */
+    public Result applyManaged(
+            Administrator by,
+            Managed definition,
+            boolean trustOnly,
+            Step last,
+            NameCheck newName,
+            Consumer<KubernetesRule> ruleCheck)
+            throws IOException, ChangeRefusedException {
+        NamespaceName name = definition.name();
+        return Conflicts.retry(() -> {
+            NamespaceRecord previous = records.findLatest(name.value()).orElse(null);
+            if (previous == null && trustOnly) {
+                throw new ChangeRefusedException("the namespace " + name + " does not exist");
+            }
+            NamespaceRecord next = draftManaged(by, previous, trustOnly ? definition.trustOnly() : definition);
+            Result result = new Result(previous == null, next.changesSince(previous));
+            if (last != Step.COMPARE) {
+                KubernetesRule rule =
+                        Objects.requireNonNull(next.issued()).settings().kubernetes();
+                if (rule != null && result.changes().contains(Managed.KUBERNETES)) {
+                    ruleCheck.accept(rule);
+                }
+                List<Change> conditions = previous == null ? requireCanCreate(by, name, newName) : by.conditions();
+                if (last == Step.STORE) {
+                    records.put(previous, next, Map.of(), conditions);
+                }
+            }
+            served.update(name);
+            return result;
+        });
+    }
+
+    private NamespaceRecord draftManaged(Administrator by, @Nullable NamespaceRecord previous, Managed definition)
+            throws ChangeRefusedException {
+        if (previous == null) {
+            NamespaceSettings initial =
+                    NamespaceSettings.NONE.merge(withInitialTimeouts(definition.settings()), defaults());
+            return managed.draft(by, definition.name(), IssuanceRules.DEFAULT.with(definition), initial);
+        }
+        ManagedNamespace issued = requireEditable(previous).issued();
+        if (issued == null) {
+            throw new ChangeRefusedException("the namespace " + previous.name() + " has its own CA, and cannot become"
+                    + " a managed namespace; define it with its trust-bundle, or choose another name");
+        }
+        return previous.with(merge(previous, definition.settings()))
+                .with(issued.withSettings(issued.settings().with(definition), clock.instant()));
+    }
+
+    /** Returns the conditions for storing a new namespace. */
+    private List<Change> requireCanCreate(Administrator by, NamespaceName name, NameCheck newName)
+            throws IOException, ChangeRefusedException {
+        try {
+            records.requireRoom();
+            return by.and(newName.requireUnused(name));
+        } catch (ChangeRefusedException e) {
+            // If a concurrent request has created the namespace, the refusal would advise deleting its data.
+            if (records.findLatest(name.value())
+                    .filter(NamespaceRecord::isServed)
+                    .isPresent()) {
+                throw new WriteConflictException();
+            }
+            throw e;
+        }
+    }
+
     /** Like {@link #apply}, but the section replaces all settings, and a slow key set URL does not block. */
-    Outcome importSection(NamespaceDefinition definition) throws IOException {
+    Outcome importSection(NamespaceDefinition.External definition) throws IOException {
         ExternalTrust trust = definition.trust();
         try {
             TrustMaterial material = loader.validate(config.get().identity(), trust);
@@ -198,8 +286,7 @@ public final class NamespaceEditor {
     public void configure(
             Administrator by, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing)
             throws IOException, ChangeRefusedException {
-        NamespaceRecord next =
-                requireEditable(previous).with(previous.settings().merge(changes, defaults()));
+        NamespaceRecord next = requireEditable(previous).with(merge(previous, changes));
         if (issuing != null) {
             next = next.with(Objects.requireNonNull(previous.issued()).withSettings(issuing, clock.instant()));
         }

@@ -97,7 +97,7 @@ public final class NamespaceImport implements Reloadable {
                 Subject.of(AlarmType.TRUST_POLICY, name),
                 () -> alarmText(loader.policies().serves(name)),
                 () -> editor.importSection(
-                        new NamespaceDefinition(section.trust().trustOnDisk(), section.settings())));
+                        new NamespaceDefinition.External(section.trust().trustOnDisk(), section.settings())));
     }
 
     @Override

@@ -236,9 +236,9 @@ public final class ServedNamespaces {
         alarms.raiseIf(
                 !undecryptable.isEmpty(),
                 AlarmType.MASTER_KEY,
-                current.get(Setting.MASTER_KEY).isPresent()
+                current.get(Setting.MASTER_KEY_FILE).isPresent()
                         ? "the master key does not decrypt the CAs of these managed namespaces: " + names
-                        : "master-key is not set, but these managed namespaces exist: " + names,
+                        : "master-key-file is not set, but these managed namespaces exist: " + names,
                 "their nodes cannot enroll or renew their credentials at this gateway",
                 "restart the gateway with the master key that created them; if that key is lost, install a new one and"
                         + " run 'rollcall namespace rotate-ca NAME --immediately' for each namespace");

@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.state;
 
 import com.google.common.collect.Comparators;
+import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ public record IssuanceRules(
     public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
     private static final Duration MAX_SHORT_LIFETIME = Duration.ofHours(1);
-    public static final IssuanceRules DEFAULT = new IssuanceRules(Duration.ofHours(24), false, null);
+    public static final IssuanceRules DEFAULT = new IssuanceRules(Managed.DEFAULT_LIFETIME, false, null);
 
     /** @throws IllegalArgumentException if the lifetime is out of range */
     public IssuanceRules {
@@ -29,6 +30,20 @@ public record IssuanceRules(
                 || credentialLifetime.toNanosPart() != 0) {
             throw new IllegalArgumentException("invalid credential lifetime (expected: 30s to 7d, in whole seconds)");
         }
+    }
+
+    /**
+     * Returns these rules with the values that the definition has.
+     *
+     * @throws IllegalArgumentException if a value is invalid; the message names it
+     */
+    public IssuanceRules with(Managed definition) {
+        return new IssuanceRules(
+                definition.credentialLifetime().orElse(credentialLifetime),
+                definition.certificateOnlyDiscovery().orElse(certificateOnlyDiscovery),
+                definition.kubernetes().isPresent()
+                        ? KubernetesRule.of(definition.kubernetes().get())
+                        : kubernetes);
     }
 
     public Duration lifetimeOf(EnrolledIdentity identity) {

@@ -1,6 +1,8 @@
 package io.rollcall.server.tenant.state;
 
+import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the pods of one StatefulSet enroll with their service account's token. A pod's node id is the first id of the
@@ -30,6 +32,21 @@ public record KubernetesRule(
             throw new IllegalArgumentException("for another Kubernetes cluster than the gateway's, set both the issuer"
                     + " and the JWKS URL; otherwise, set neither them nor the JWKS CA");
         }
+    }
+
+    /** Returns the rule with the keys of a namespace's definition, or null if there are none. */
+    static @Nullable KubernetesRule of(Map<String, String> keys) {
+        if (keys.isEmpty()) {
+            return null;
+        }
+        return new KubernetesRule(
+                keys.getOrDefault("namespace", ""),
+                keys.getOrDefault("service-account", ""),
+                keys.getOrDefault("stateful-set", ""),
+                NodeIdRange.parse(keys.getOrDefault("node-ids", "")),
+                keys.getOrDefault("issuer", ""),
+                keys.getOrDefault("jwks", ""),
+                keys.getOrDefault("jwks-ca", ""));
     }
 
     private static void requireName(String field, String value) {

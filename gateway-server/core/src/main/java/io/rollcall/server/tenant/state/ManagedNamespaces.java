@@ -97,13 +97,13 @@ public final class ManagedNamespaces {
 
     private Authorities requireMasterKey() throws ChangeRefusedException {
         return authorities.orElseThrow(() -> new ChangeRefusedException("this gateway has no master key, so it cannot"
-                + " issue credentials; set master-key in its configuration, as 'rollcall-gateway init' does"));
+                + " issue credentials; set master-key-file in its configuration, as 'rollcall-gateway init' does"));
     }
 
     public void create(
             Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own, NameCheck otherUses)
             throws IOException, ChangeRefusedException {
-        Authorities keys = requireMasterKey();
+        requireMasterKey();
         if (records.findLatest(name.value())
                 .filter(record -> record.source() == Source.API)
                 .isPresent()) {
@@ -112,8 +112,19 @@ public final class ManagedNamespaces {
                     "the namespace " + name + " already exists; to change its settings, configure it");
         }
         List<Change> unusedName = otherUses.requireUnused(name);
-        Collection<ManagedNamespace> existing = all();
         records.requireRoom();
+        records.put(null, draft(by, name, settings, own), Map.of(), by.and(unusedName));
+    }
+
+    /**
+     * Returns the record of a new namespace with a new CA, and stores nothing.
+     *
+     * @throws ChangeRefusedException if the master key is missing or wrong
+     */
+    public NamespaceRecord draft(Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own)
+            throws ChangeRefusedException {
+        Authorities keys = requireMasterKey();
+        Collection<ManagedNamespace> existing = all();
         // The other gateways could not decrypt a CA that was encrypted with this gateway's key.
         if (!existing.isEmpty() && existing.stream().noneMatch(this::canIssue)) {
             throw new ChangeRefusedException("this gateway's master key does not decrypt the existing namespaces; give"
@@ -123,8 +134,7 @@ public final class ManagedNamespaces {
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
         ManagedNamespace created = new ManagedNamespace(ref.name(), ref.id(), by.name(), now, settings, first, now);
-        NamespaceRecord record = new NamespaceRecord(ref.name(), ref.id(), Source.API, own, created, null);
-        records.put(null, record, Map.of(), by.and(unusedName));
+        return new NamespaceRecord(ref.name(), ref.id(), Source.API, own, created, null);
     }
 
     private void replace(ManagedNamespace previous, ManagedNamespace next, List<Change> conditions) throws IOException {

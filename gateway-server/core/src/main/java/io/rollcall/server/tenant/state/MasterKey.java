@@ -47,9 +47,9 @@ public final class MasterKey {
 
     /** @throws IOException if the file cannot be read or is not a master key; the message names the file */
     public static MasterKey load(Path file) throws IOException {
-        String text = SmallFile.secret(Setting.MASTER_KEY.name(), file);
+        String text = SmallFile.secret(Setting.MASTER_KEY_FILE.name(), file);
         if (!text.matches("[A-Za-z0-9+/]{43}=")) {
-            throw new IOException(Setting.MASTER_KEY + ": " + file + " is not a master key (expected: 32 bytes in"
+            throw new IOException(Setting.MASTER_KEY_FILE + ": " + file + " is not a master key (expected: 32 bytes in"
                     + " base64, as 'rollcall-gateway init' writes them)");
         }
         return new MasterKey(Base64.getDecoder().decode(text));

@@ -1,6 +1,8 @@
 package io.rollcall.server.tenant.state;
 
 import com.google.common.collect.Sets;
+import io.rollcall.server.base.config.ExternalTrust;
+import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import java.util.HashMap;
@@ -71,6 +73,14 @@ public record NamespaceRecord(
         if (external != null) {
             section.putAll(external.options());
             section.putAll(external.files());
+        }
+        if (issued != null) {
+            IssuanceRules rules = issued.settings();
+            section.put(Managed.LIFETIME, rules.credentialLifetime());
+            section.put(ExternalTrust.DISCOVERY, rules.certificateOnlyDiscovery());
+            if (rules.kubernetes() != null) {
+                section.put(Managed.KUBERNETES, rules.kubernetes());
+            }
         }
         Setting.ofNamespaces().stream()
                 .filter(settings::has)

@@ -45,19 +45,16 @@ class AdmissionInterceptorTest {
 
     private static final int WRITE_RATE = 1;
     private static final int MAX_HEADER_BYTES = 1_024;
-    private static final Settings QUOTAS = TestSettings.DEFAULTS
-            .with(Setting.QUOTA_CALLS, MAX_CALLS)
-            .with(Setting.QUOTA_CALL_MEMORY, (long) MAX_CALL_BYTES)
-            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES)
-            .with(Setting.QUOTA_WRITE_RATE, WRITE_RATE)
-            .with(Setting.QUOTA_READ_RATE, READ_RATE);
+    private static final Settings QUOTAS =
+            TestSettings.DEFAULTS.with(Setting.QUOTA_WRITE_RATE, WRITE_RATE).with(Setting.QUOTA_READ_RATE, READ_RATE);
 
     private final TestTicker ticker = new TestTicker();
     private final NamespaceQuotas quotas = TestQuotas.of(Map.of(ALPHA, QUOTAS));
     private final Map<NamespaceName, NamespaceRuntime> runtimes = new ConcurrentHashMap<>();
     private final AdmissionInterceptor admission = new AdmissionInterceptor(
             new MethodTraffic(),
-            quotas,
+            name -> TestQuotas.withCallLimits(quotas.effective(name), MAX_CALLS, MAX_CALL_BYTES, MAX_BUFFERED_BYTES),
+            quotas.budget(),
             name -> runtimes.computeIfAbsent(name, absent -> new NamespaceRuntime()),
             ticker,
             new Random(1),

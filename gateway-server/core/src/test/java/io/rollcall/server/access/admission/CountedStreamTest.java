@@ -9,7 +9,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.rollcall.server.access.limits.Quotas;
-import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
@@ -24,10 +23,8 @@ import org.junit.jupiter.api.Test;
 /** Tests how a stream's queued messages count against the quotas. */
 class CountedStreamTest {
     private static final int MAX_BUFFERED_BYTES = 10_000;
-    private static final Quotas QUOTAS = Quotas.from(TestSettings.DEFAULTS
-            .with(Setting.QUOTA_CALLS, 10)
-            .with(Setting.QUOTA_CALL_MEMORY, 1L << 20)
-            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES));
+    private static final Quotas QUOTAS =
+            TestQuotas.withCallLimits(TestSettings.DEFAULTS, 10, 1L << 20, MAX_BUFFERED_BYTES);
 
     private final OpenCalls calls = new OpenCalls(TestQuotas.unlimitedBudget().of(new NamespaceName("alpha")));
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.Quotas;
-import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
@@ -20,10 +19,8 @@ class OpenCallsTest {
     private static final int MAX_CALLS = 2;
     private static final int MAX_CALL_BYTES = 10 * OpenCalls.CALL_BYTES;
     private static final int MAX_BUFFERED_BYTES = 1_000;
-    private static final Quotas QUOTAS = Quotas.from(TestSettings.DEFAULTS
-            .with(Setting.QUOTA_CALLS, MAX_CALLS)
-            .with(Setting.QUOTA_CALL_MEMORY, (long) MAX_CALL_BYTES)
-            .with(Setting.QUOTA_BUFFERED_BYTES, (long) MAX_BUFFERED_BYTES));
+    private static final Quotas QUOTAS =
+            TestQuotas.withCallLimits(TestSettings.DEFAULTS, MAX_CALLS, MAX_CALL_BYTES, MAX_BUFFERED_BYTES);
 
     private final OpenCalls calls = new OpenCalls(TestQuotas.unlimitedBudget().of(new NamespaceName("alpha")));
 

@@ -135,7 +135,7 @@ class FileExpiryTest {
                         ca.toString(),
                         "etcd-certificate",
                         certificate.toString(),
-                        "etcd-key",
+                        "etcd-key-file",
                         "unused.pem"));
         Files.writeString(certificate, "");
         assertThat(alarmsOn(10)).containsExactly("CERTIFICATE_EXPIRED etcd-certificate expired");

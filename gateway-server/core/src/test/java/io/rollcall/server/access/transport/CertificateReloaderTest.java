@@ -29,7 +29,7 @@ class CertificateReloaderTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
     private static final String YAML = """
             tls-certificate: cert.pem
-            tls-key: key.pem
+            tls-key-file: key.pem
             trust-domain: example.org
             namespaces: {}
             """;

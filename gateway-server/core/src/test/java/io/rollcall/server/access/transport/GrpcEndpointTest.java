@@ -53,7 +53,7 @@ class GrpcEndpointTest {
                 TransportSettings.from(config.settings()
                         .with(Setting.PORT, port)
                         .with(Setting.TLS_CERTIFICATE, certificate)
-                        .with(Setting.TLS_KEY, key)),
+                        .with(Setting.TLS_KEY_FILE, key)),
                 Duration.ZERO,
                 new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
                 SocketTracker.forNodes(100, List.of(), new NoopIdentityListener(), System::nanoTime),
@@ -73,7 +73,8 @@ class GrpcEndpointTest {
     /** Reads the limit from the server's fields, because gRPC measures the window with a clock that a test cannot move. */
     @Test
     void i4_aConnection_mayReset500StreamsInTenSeconds() {
-        try (GrpcEndpoint endpoint = endpoint(0, config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY))) {
+        try (GrpcEndpoint endpoint =
+                endpoint(0, config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE))) {
             assertThat(endpoint)
                     .extracting("server.transportServer")
                     .hasFieldOrPropertyWithValue("maxRstCount", 500)
@@ -94,7 +95,7 @@ class GrpcEndpointTest {
         clock.advance(Duration.ofDays(31));
         assertRefused(
                 config.get(Setting.TLS_CERTIFICATE),
-                config.get(Setting.TLS_KEY),
+                config.get(Setting.TLS_KEY_FILE),
                 "expired on 2030-01-31T00:00:00Z; renew it");
     }
 
@@ -103,15 +104,15 @@ class GrpcEndpointTest {
         clock.advance(Duration.ofDays(-1));
         assertRefused(
                 config.get(Setting.TLS_CERTIFICATE),
-                config.get(Setting.TLS_KEY),
+                config.get(Setting.TLS_KEY_FILE),
                 "is not valid until 2029-12-31T23:59:00Z");
     }
 
     @Test
     void unreadableFiles_areNamedInTheError() {
         Path absent = directory.resolve("absent");
-        assertRefused(absent, config.get(Setting.TLS_KEY), "server certificate: " + absent + " cannot be read");
-        assertRefused(config.get(Setting.TLS_CERTIFICATE), absent, "server key: " + absent + " cannot be read");
+        assertRefused(absent, config.get(Setting.TLS_KEY_FILE), "server certificate: " + absent + " cannot be read");
+        assertRefused(config.get(Setting.TLS_CERTIFICATE), absent, "tls-key-file: the file cannot be read");
         assertRefused(
                 config.get(Setting.TLS_CERTIFICATE),
                 config.get(Setting.TLS_CERTIFICATE),
@@ -189,8 +190,8 @@ class GrpcEndpointTest {
     @Test
     void aPortInUse_isReported() throws Exception {
         try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
-            GrpcEndpoint endpoint =
-                    endpoint(occupied.getLocalPort(), config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+            GrpcEndpoint endpoint = endpoint(
+                    occupied.getLocalPort(), config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE));
 
             assertThatThrownBy(endpoint::start)
                     .isInstanceOf(IllegalArgumentException.class)

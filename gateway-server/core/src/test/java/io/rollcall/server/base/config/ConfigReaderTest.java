@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Maps;
+import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.OpenFiles;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigReaderTest {
     private static final String MINIMAL = """
             tls-certificate: tls/cert.pem
-            tls-key: tls/key.pem
+            tls-key-file: tls/key.pem
             trust-domain: example.org
             namespaces:
               alpha:
@@ -60,13 +61,24 @@ class ConfigReaderTest {
     }
 
     @Test
-    void aPlainNumber_meansSeconds_onlyWhereThatIsTheUsualUnit() throws IOException {
-        GatewayConfig config = read(MINIMAL + "node-timeout: 200\nheartbeat-interval: 2.5\nsuspect-after: 10");
-        assertThat(config.get(Setting.NODE_TIMEOUT)).isEqualTo(Duration.ofSeconds(200));
-        assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(Duration.ofMillis(2_500));
-        assertThat(config.get(Setting.SUSPECT_AFTER)).contains(Duration.ofSeconds(10));
-        assertThatThrownBy(() -> read(MINIMAL + "failed-retention: 90"))
+    void aPlainNumber_meansSeconds_onlyInAnOption() throws IOException {
+        Path file = Files.writeString(dir.resolve("minimal.yaml"), MINIMAL);
+        assertThat(Setting.all())
+                .filteredOn(
+                        setting -> setting.valueLabel().equals("DURATION") && !setting.equals(Setting.AUDIT_RETENTION))
+                .isNotEmpty()
+                .allSatisfy(setting -> {
+                    assertThat(ConfigReader.read(file, Map.of(setting.name(), "60")))
+                            .isEqualTo(read(MINIMAL + setting + ": 1m"));
+                    assertThatThrownBy(() -> read(MINIMAL + setting + ": 60"))
+                            .hasMessageContaining("expected a duration such as");
+                });
+        assertThat(ConfigReader.read(file, Map.of("heartbeat-interval", "2.5")).get(Setting.HEARTBEAT_INTERVAL))
+                .hasMillis(2_500);
+        assertThatThrownBy(() -> ConfigReader.read(file, Map.of("audit-retention", "90")))
                 .hasMessageContaining("expected a duration such as");
+        assertThatThrownBy(() -> read(MINIMAL + "    node-timeout: 90"))
+                .hasMessageContaining("namespaces.alpha.node-timeout: '90' (expected a duration");
     }
 
     @Test
@@ -165,7 +177,7 @@ class ConfigReaderTest {
         assertThat(config.get(Setting.DATA_DIR)).isEqualTo(dir.resolve("kept"));
         assertThat(config.get(Setting.LOG_LEVEL)).isEqualTo("debug");
         assertThat(config.get(Setting.TLS_CERTIFICATE)).isEqualTo(dir.resolve("tls/cert.pem"));
-        assertThat(config.get(Setting.TLS_KEY)).isEqualTo(dir.resolve("tls/key.pem"));
+        assertThat(config.get(Setting.TLS_KEY_FILE)).isEqualTo(dir.resolve("tls/key.pem"));
         assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.get(Setting.SUSPECT_AFTER)).hasValue(Duration.ofMillis(1500));
         assertThat(config.get(Setting.NODE_TIMEOUT)).isEqualTo(Duration.ofSeconds(4));
@@ -207,10 +219,6 @@ class ConfigReaderTest {
         assertThat(defaults.get(Setting.QUOTA_NODES)).isEqualTo(10_000);
         assertThat(defaults.get(Setting.QUOTA_NODE_IDS)).isEqualTo(100_000);
         assertThat(defaults.get(Setting.QUOTA_CONNECTIONS)).isEqualTo(10_000);
-        assertThat(defaults.get(Setting.QUOTA_CALLS)).isEqualTo(25_000);
-        assertThat(defaults.get(Setting.QUOTA_CALL_MEMORY)).isEqualTo(128 << 20);
-        assertThat(defaults.get(Setting.QUOTA_BUFFERED_BYTES)).isEqualTo(64 << 20);
-        assertThat(defaults.get(Setting.QUOTA_WATCHERS)).isEqualTo(10_000);
         assertThat(defaults.get(Setting.QUOTA_METADATA)).isEqualTo(16 << 20);
         assertThat(defaults.get(Setting.QUOTA_WRITE_RATE)).isEqualTo(200);
         assertThat(defaults.get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
@@ -220,10 +228,6 @@ class ConfigReaderTest {
                 quota-nodes: 3
                 quota-node-ids: 9
                 quota-connections: 4
-                quota-calls: 10
-                quota-call-memory: 128KiB
-                quota-buffered-bytes: 64KiB
-                quota-watchers: 0
                 quota-metadata: 6KiB
                 quota-write-rate: 8
                 quota-node-write-rate: 3
@@ -234,14 +238,26 @@ class ConfigReaderTest {
                 .isEqualTo(defaults.with(Setting.QUOTA_NODES, 5)
                         .with(Setting.QUOTA_NODE_IDS, 9)
                         .with(Setting.QUOTA_CONNECTIONS, 4)
-                        .with(Setting.QUOTA_CALLS, 10)
-                        .with(Setting.QUOTA_CALL_MEMORY, 131_072L)
-                        .with(Setting.QUOTA_BUFFERED_BYTES, 65_536L)
-                        .with(Setting.QUOTA_WATCHERS, 0)
                         .with(Setting.QUOTA_METADATA, 6_144L)
                         .with(Setting.QUOTA_WRITE_RATE, 8)
                         .with(Setting.QUOTA_READ_RATE, 7)
                         .with(Setting.QUOTA_NODE_WRITE_RATE, 3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1000, 2500, 13421772, 6710886",
+        "1000, 1000, 2500, 13421772, 6710886",
+        "5000, 5000, 12500, 67108864, 33554432",
+        "default, 10000, 25000, 134217728, 67108864",
+        "1000000, 1000000, 2500000, 13421772800, 6710886400"
+    })
+    void i4_theLimitsOnCalls_followTheConnections_downToAFloor(
+            String connections, int watchers, int calls, long callMemory, long buffered) throws IOException {
+        GatewayConfig config = read(MINIMAL + "    quotas: {connections: " + connections + "}");
+        assertThat(Quotas.from(config.namespaceSettings().get(new NamespaceName("alpha"))))
+                .extracting(Quotas::watchers, Quotas::calls, Quotas::callMemory, Quotas::bufferedBytes)
+                .containsExactly(watchers, calls, callMemory, buffered);
     }
 
     @Test
@@ -376,7 +392,7 @@ class ConfigReaderTest {
         assertThatThrownBy(() -> read(MINIMAL + "store: etcd\netcd-certificate: a.pem\ncluster-lease-ttl: 2500ms\n"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("etcd-endpoints: missing (store is etcd, so list the etcd members")
-                .hasMessageContaining("etcd-certificate, etcd-key: only one is set (set both or neither)")
+                .hasMessageContaining("etcd-certificate, etcd-key-file: only one is set (set both or neither)")
                 .hasMessageContaining("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)")
                 .hasMessageContaining("cluster-lease-ttl: 2500ms (expected: whole seconds)");
         assertThatThrownBy(() -> read(MINIMAL + "cluster-grace: 2h\n")).hasMessageContainingAll("cluster-grace", "1h");
@@ -403,7 +419,7 @@ class ConfigReaderTest {
                     .hasMessageContaining("host:port, http://host:port or https://host:port");
         }
         assertThatThrownBy(() -> read(onEtcd + "10.0.0.256:2379\n")).hasMessageContaining("from 0 to 255");
-        assertThatThrownBy(() -> read(onEtcd + "a:2379\netcd-certificate: a.pem\netcd-key: a.key\n"))
+        assertThatThrownBy(() -> read(onEtcd + "a:2379\netcd-certificate: a.pem\netcd-key-file: a.key\n"))
                 .hasMessageContaining("etcd-certificate: has no effect without etcd-ca");
     }
 
@@ -437,9 +453,55 @@ class ConfigReaderTest {
     @Test
     void equivalentValues_needNoRestart() throws IOException {
         GatewayConfig before = read(MINIMAL + "node-timeout: 5m\n");
-        assertThat(before.settingsRequiringRestart(read(MINIMAL + "port: 8090\n")))
-                .isEmpty();
-        assertThat(read(MINIMAL + "port: 8090\n")).isEqualTo(before);
+        GatewayConfig after = read(MINIMAL + "port: 8090\nnode-timeout: 300s");
+        assertThat(before.settingsRequiringRestart(after)).isEmpty();
+        assertThat(after).isEqualTo(before);
+    }
+
+    @Test
+    void anExplicitTimeout_differsFromTheSameDefault() throws IOException {
+        GatewayConfig implicit = read(MINIMAL);
+        GatewayConfig explicit = read(MINIMAL + "node-timeout: 300s");
+        assertThat(implicit.settingsRequiringRestart(explicit)).containsExactly("node-timeout");
+        assertThat(implicit.clusterWideSettings(implicit)).isNotEqualTo(explicit.clusterWideSettings(explicit));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # the gateway's interval and timeout, the requested ones, and the result
+                 ,     , default, default, 5s,    30s
+                 , 600s, default, default, 5s,    10m
+                 , 300s, default, default, 5s,    5m
+            30s  ,     , default, default, 30s,   3m
+            500ms,     , default, default, 500ms, 30s
+            500ms,     , default, 2m,      500ms, 2m
+            10s  , 45s , default, default, 10s,   45s
+            30s  , 60s , default, default, 30s,   1m
+            200ms, 2s  , default, default, 200ms, 2s
+            10s  , 45s , 2s,      default, 2s,    45s
+            10s  , 45s , default, 1h,      10s,   1h
+                 ,     , 20s,     default, 20s,   2m
+                 ,     , default, 12s,     2s,    12s
+            """)
+    void aNewManagedNamespace_prefersRequestedTimeouts_andThenExplicitOnes(
+            String gatewayInterval,
+            String gatewayTimeout,
+            String ownInterval,
+            String ownTimeout,
+            String interval,
+            String timeout)
+            throws IOException {
+        GatewayConfig config = read(MINIMAL
+                + (gatewayInterval == null ? "" : "\nheartbeat-interval: " + gatewayInterval)
+                + (gatewayTimeout == null ? "" : "\nnode-timeout: " + gatewayTimeout));
+        NamespaceSettings initial = NamespaceSettings.NONE
+                .with(Setting.HEARTBEAT_INTERVAL, ownInterval)
+                .with(Setting.NODE_TIMEOUT, ownTimeout)
+                .withInitialTimeouts(config.explicitTimeouts());
+        Settings result =
+                NamespaceSettings.NONE.merge(initial, config.settings()).over(config.settings());
+        assertThat(result.text(Setting.HEARTBEAT_INTERVAL)).isEqualTo(interval);
+        assertThat(result.text(Setting.NODE_TIMEOUT)).isEqualTo(timeout);
     }
 
     @Test
@@ -452,6 +514,12 @@ class ConfigReaderTest {
                 .hasMessageContaining("namespaces.Alpha.jwks-ca: 'web.pem' (allowed only if jwks is an https")
                 .hasMessageContaining("namespaces.Alpha.require-token-binding: 'maybe' (expected true or false)")
                 .hasMessageContaining("namespaces.Alpha.discovery-credentials: 'token' (expected both or certificate)");
+    }
+
+    @Test
+    void aManagedNamespace_isAnError_thatNamesApply() {
+        assertThatThrownBy(() -> read(MINIMAL + "  shop: {managed: true}"))
+                .hasMessageContainingAll("namespaces.shop.managed: not allowed", "rollcall namespace apply");
     }
 
     @Test

@@ -26,7 +26,7 @@ class SettingTest {
         assertThat(Setting.all())
                 .filteredOn(setting -> setting.defaultValue() == null)
                 .extracting(Setting::name)
-                .containsExactlyInAnyOrder("tls-certificate", "tls-key", "trust-domain");
+                .containsExactlyInAnyOrder("tls-certificate", "tls-key-file", "trust-domain");
         // Accessing TestSettings.DEFAULTS parses every default value, and throws if any of them is invalid.
         assertThat(TestSettings.DEFAULTS.get(Setting.DEV)).isFalse();
     }
@@ -41,7 +41,7 @@ class SettingTest {
                         "log-level",
                         "bootstrap-policy",
                         "tls-certificate",
-                        "tls-key",
+                        "tls-key-file",
                         "trust-domain",
                         "audience",
                         "max-token-lifetime",
@@ -51,9 +51,17 @@ class SettingTest {
                         "enroll-addresses",
                         "force-tls-ca",
                         "console-certificate",
-                        "console-key",
+                        "console-key-file",
                         "admin-token-sha256");
-        assertThat(Setting.quotas()).hasSize(11).allMatch(Setting::isReloadable);
+        assertThat(Setting.quotas()).hasSize(7).allMatch(Setting::isReloadable);
+    }
+
+    @Test
+    void everyPath_endsInFile_unlessItsContentIsPublic() {
+        assertThat(Setting.all())
+                .filteredOn(setting -> setting.valueLabel().equals("PATH") && !setting.isSecretFile())
+                .extracting(Setting::name)
+                .allMatch(name -> name.matches("data-dir|.*-(ca|certificate|crl)"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static io.rollcall.server.testing.GeneratedDocs.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.GeneratedDocs;
@@ -76,11 +77,28 @@ class SettingsReferenceTest {
         assertThat(mentioned).isEmpty();
     }
 
+    @Test
+    void quotasThatRefusalsAndAdviceMention_exist() throws IOException {
+        Pattern quota = Pattern.compile("\\bquota(-[a-z]+)+");
+        Set<String> mentioned = new HashSet<>();
+        for (String module : List.of("gateway-server/core", "gateway-server/xds", "admin-ui")) {
+            try (Stream<Path> files = Files.walk(Checkout.path(module + "/src/main/java"))) {
+                for (Path source : files.filter(Files::isRegularFile).toList()) {
+                    quota.matcher(Files.readString(source)).results().forEach(name -> mentioned.add(name.group()));
+                }
+            }
+        }
+        assertThat(mentioned).isNotEmpty().isSubsetOf(Setting.names());
+    }
+
     private static Set<String> namespaceKeys() {
         NamespaceReader section =
                 new NamespaceReader("alpha", new ObjectMapper().createObjectNode(), Path.of(""), new ConfigErrors());
         section.settings();
         assertThat(section.trust()).isEmpty();
+        assertThat(section.isManaged()).isFalse();
+        assertThat(section.managed(NamespaceSettings.NONE, path -> InputFile.onDisk(Path.of(path))))
+                .isPresent();
         return section.knownKeys();
     }
 

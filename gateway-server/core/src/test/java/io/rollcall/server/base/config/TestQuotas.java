@@ -3,6 +3,7 @@ package io.rollcall.server.base.config;
 import com.google.common.collect.Maps;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.util.Map;
 import java.util.Set;
@@ -21,5 +22,20 @@ public final class TestQuotas {
 
     public static NamespaceQuotas withConnections(Set<NamespaceName> namespaces, int limit) {
         return of(Maps.toMap(namespaces, name -> TestSettings.DEFAULTS.with(Setting.QUOTA_CONNECTIONS, limit)));
+    }
+
+    /** Replaces the derived limits on calls, so that a test can reach them with a few calls. */
+    public static Quotas withCallLimits(Settings settings, int calls, long callMemory, long bufferedBytes) {
+        Quotas base = Quotas.from(settings);
+        return new Quotas(
+                base.registry(),
+                base.connections(),
+                base.watchers(),
+                calls,
+                callMemory,
+                bufferedBytes,
+                base.writeRate(),
+                base.nodeWriteRate(),
+                base.readRate());
     }
 }

@@ -35,7 +35,7 @@ class ReloaderTest {
     private static final NamespaceName BETA = new NamespaceName("beta");
     private static final String YAML = """
             tls-certificate: cert.pem
-            tls-key: key.pem
+            tls-key-file: key.pem
             trust-domain: example.org
             namespaces:
               alpha: {trust-bundle: alpha.pem, jwks: alpha.json, issuer: me}

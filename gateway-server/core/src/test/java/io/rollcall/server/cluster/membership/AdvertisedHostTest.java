@@ -50,8 +50,8 @@ class AdvertisedHostTest {
     @BeforeAll
     static void writeConfiguration(@TempDir Path dir) throws IOException {
         file = Files.writeString(dir.resolve("gateway.yaml"), """
-                {dev: true, tls-certificate: a, tls-key: a, trust-domain: example.org, namespaces: {}, host: 0.0.0.0,
-                 store: etcd, etcd-endpoints: etcd, peer-certificate: a, peer-key: a, peer-ca: a}
+                {dev: true, tls-certificate: a, tls-key-file: a, trust-domain: example.org, namespaces: {}, host: 0.0.0.0,
+                 store: etcd, etcd-endpoints: etcd, peer-certificate: a, peer-key-file: a, peer-ca: a}
                 """);
     }
 

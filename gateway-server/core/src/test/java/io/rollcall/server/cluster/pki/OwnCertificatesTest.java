@@ -47,9 +47,9 @@ class OwnCertificatesTest {
             namespaces: {}
             data-dir: data
             tls-ca: ca.pem
-            tls-ca-key: ca-key.pem
+            tls-ca-key-file: ca-key.pem
             """;
-    private static final String EXTERNAL = "tls-certificate: cert.pem\ntls-key: key.pem\n";
+    private static final String EXTERNAL = "tls-certificate: cert.pem\ntls-key-file: key.pem\n";
     private static final String PEERS = "store: etcd\netcd-endpoints: etcd:2379\netcd-ca: ca.pem\n";
 
     @TempDir
@@ -98,7 +98,7 @@ class OwnCertificatesTest {
         ConfigSource source = write(yaml);
         GatewayConfig config = source.read();
         OwnCertificates certificates = OwnCertificates.issue(config, clock);
-        load(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+        load(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE));
         ReloadReports reports = new ReloadReports(alarms, new TestReloader.RecordingListener());
         FileWatch files = FileWatch.loaded(CertificateReloader.files(config));
         reloader = new TestReloader(
@@ -300,7 +300,7 @@ class OwnCertificatesTest {
     void incompleteSettings_areRefused() {
         assertThatThrownBy(() -> write(YAML.replace("tls-ca: ca.pem", "")).read())
                 .hasMessageStartingWith("tls-ca: missing");
-        assertThatThrownBy(() -> write(YAML + "tls-key: key.pem").read())
+        assertThatThrownBy(() -> write(YAML + "tls-key-file: key.pem").read())
                 .hasMessageStartingWith("tls-certificate: missing");
         assertThatThrownBy(() -> PeerPortTls.requireConfigured(
                         write(YAML + PEERS + EXTERNAL).read()))

@@ -96,8 +96,8 @@ class NamespaceEditorTest {
         return gateway;
     }
 
-    private NamespaceDefinition definition(String crl) {
-        return NamespaceDefinition.parse(
+    private NamespaceDefinition.External definition(String crl) {
+        return (NamespaceDefinition.External) NamespaceDefinition.parse(
                 "alpha", section, Map.of("ca", bundle.getBytes(UTF_8), "keys", keys, "crl", crl.getBytes(UTF_8)));
     }
 
@@ -213,7 +213,8 @@ class NamespaceEditorTest {
     void aStoredDevelopmentCa_withoutDevMode_raisesAnAlarm_insteadOfStoppingTheStart() {
         apply(start(), ca.revocationList());
         GatewayConfig dev = config;
-        config = new GatewayConfig(dev.settings().with(Setting.DEV, false), List.of(), Map.of());
+        config =
+                new GatewayConfig(dev.settings().with(Setting.DEV, false), List.of(), Map.of(), dev.explicitTimeouts());
         TestNamespaces gateway = start();
         assertThat(policies.served()).isEmpty();
         assertThat(alarms.all()).singleElement().asString().contains("is a development CA");

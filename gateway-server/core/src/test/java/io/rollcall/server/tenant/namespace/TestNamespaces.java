@@ -55,12 +55,12 @@ public final class TestNamespaces implements Reloadable {
             throw new UncheckedIOException(e);
         }
         served = new ServedNamespaces(state, loader, quotas, () -> config, alarms, clock);
-        editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);
+        editor = new NamespaceEditor(state.namespaces(), served, loader, () -> config, random, clock);
     }
 
     public void importFiles(NamespaceConfig namespace) {
         try {
-            editor.importSection(new NamespaceDefinition(namespace.trustOnDisk(), NamespaceSettings.NONE));
+            editor.importSection(new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -33,7 +33,7 @@ class MasterKeyTest {
     @Test
     void aMissingOrInvalidFile_isNamed_butNotQuoted() {
         assertThatThrownBy(() -> MasterKey.load(dir.resolve("missing")))
-                .hasMessageStartingWith("master-key: " + dir.resolve("missing"));
+                .hasMessageStartingWith("master-key-file: the file cannot be read");
         assertThatThrownBy(() -> load("a password"))
                 .hasMessageContaining("master.key is not a master key")
                 .hasMessageNotContaining("password");

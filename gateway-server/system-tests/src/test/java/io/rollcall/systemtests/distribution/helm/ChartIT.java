@@ -67,7 +67,7 @@ class ChartIT {
             {config: {store: memory}}                      | config.store is managed by the chart
             {config: {advertise-host: a}}                  | config.advertise-host is managed by the chart
             {config: {node-timeot: 60s}}                   | config.node-timeot is not a setting
-            {config: {master-key: a}}                      | config.master-key is managed by the chart
+            {config: {master-key-file: a}}                      | config.master-key-file is managed by the chart
             {service: {ports: {node: 0}}}                  | /service/ports/node
             {extraEnv: [{name: JAVA_OPTS, value: a}]}      | extraEnv must not set JAVA_OPTS
             {commonLabels: {app.kubernetes.io/component: a}} | commonLabels must not set
@@ -151,7 +151,7 @@ class ChartIT {
 
         assertThat(render("ConfigMap", values).at("/data/gateway.yaml").asText())
                 .contains("tls-ca: tls/ca.crt", "public-addresses: gateway.example.org")
-                .doesNotContain("tls-ca-key");
+                .doesNotContain("tls-ca-key-file");
         assertThat(render("StatefulSet", values)
                         .at("/spec/template/spec/volumes")
                         .findValuesAsText("path"))

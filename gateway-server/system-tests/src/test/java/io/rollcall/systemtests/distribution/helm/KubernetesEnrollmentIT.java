@@ -149,7 +149,7 @@ class KubernetesEnrollmentIT {
     }
 
     private void assertRefused(String file, String message) throws Exception {
-        String enroll = "cat > /tmp/jwt; rollcall enroll $0 --credentials /tmp/$1 --kubernetes-token /tmp/jwt";
+        String enroll = "cat > /tmp/jwt; rollcall enroll $0 --credentials /tmp/$1 --kubernetes-token-file /tmp/jwt";
         assertThat(run("kubectl -n demo exec -i raft-0 -- sh -c '%s' $JOIN_TOKEN %s < %2$s.jwt || echo refused"
                         .formatted(enroll, file)))
                 .contains(message)
