@@ -631,7 +631,6 @@
           <configuration>
             <archive>
               <manifest>
-                <!-- Write the version into the jar's manifest, from which Rollcall's programs read it. -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
             </archive>

@@ -152,8 +152,8 @@ func (tokenFile) RequireTransportSecurity() bool { return true }
 // it is called again, it must first leave the previous cluster.
 type Starter func(isBootstrap bool, members []*pb.NodeInfo)
 
-// Join creates or joins the cluster, and deregisters the node when ctx is canceled. It returns REPLACED if another
-// process registers as this node, and REMOVED if an operator removes the node.
+// Join creates or joins the cluster, and deregisters the node when ctx is canceled. It returns
+// SESSION_END_REPLACED if another process registers as this node, and SESSION_END_REMOVED if an operator removes it.
 func (c *Client) Join(ctx context.Context, node *pb.RegisterNodeRequest, start Starter) (pb.SessionEnd, error) {
 	node.NodeId = c.NodeID
 	// The response to the node's latest registration, or nil if the node does not belong to a cluster yet.
@@ -171,10 +171,10 @@ func (c *Client) Join(ctx context.Context, node *pb.RegisterNodeRequest, start S
 			reply, failure := c.heartbeat(ctx, node.Incarnation)
 			if failure != nil {
 				err = failure
-			} else if reply.Ended != pb.SessionEnd_UNKNOWN {
+			} else if reply.Ended != pb.SessionEnd_SESSION_END_UNKNOWN {
 				ended, err = reply.Ended, nil
 			} else if isReset(membership, reply) {
-				ended, err = pb.SessionEnd_RESET, nil
+				ended, err = pb.SessionEnd_SESSION_END_RESET, nil
 			} // Any other refusal, such as EPOCH_UNKNOWN, needs an operator.
 		} else if err == nil {
 			// Remember this response, so that later registrations send its epoch as MemberOfEpoch. MemberOfEpoch tells
@@ -187,9 +187,9 @@ func (c *Client) Join(ctx context.Context, node *pb.RegisterNodeRequest, start S
 			return 0, err
 		}
 		switch ended {
-		case pb.SessionEnd_REPLACED, pb.SessionEnd_REMOVED:
+		case pb.SessionEnd_SESSION_END_REPLACED, pb.SessionEnd_SESSION_END_REMOVED:
 			return ended, nil
-		case pb.SessionEnd_RESET:
+		case pb.SessionEnd_SESSION_END_RESET:
 			membership = nil
 		}
 	}
@@ -261,7 +261,7 @@ func (c *Client) heartbeats(ctx context.Context, session *pb.RegisterNodeRespons
 			return reply.Ended, nil
 		}
 		if isReset(session, reply) {
-			return pb.SessionEnd_RESET, nil
+			return pb.SessionEnd_SESSION_END_RESET, nil
 		}
 	}
 }

@@ -89,8 +89,8 @@ export class GatewayClient {
   }
 
   /**
-   * Creates or joins the cluster, and deregisters the node when `signal` aborts. Returns REPLACED if another process
-   * registers as this node, and REMOVED if an operator removes the node.
+   * Creates or joins the cluster, and deregisters the node when `signal` aborts. Returns SESSION_END_REPLACED if another
+   * process registers as this node, and SESSION_END_REMOVED if an operator removes the node.
    *
    * @param node the node's ipAddress, port, capabilities and metadata
    * @param onStart must create the cluster if isBootstrap is true, and otherwise join the listed nodes, within the node
@@ -118,18 +118,18 @@ export class GatewayClient {
         // Either the epoch of this node's cluster has ended, or an earlier attempt to register succeeded but its
         // response was lost, and that session has since ended. A heartbeat shows which is the case.
         const reply = await this.call('heartbeat', {nodeId, incarnation}, signal);
-        if (reply.ended !== 'UNKNOWN') {
+        if (reply.ended !== 'SESSION_END_UNKNOWN') {
           ended = reply.ended;
         } else if (isReset(member, reply)) {
-          ended = 'RESET';
+          ended = 'SESSION_END_RESET';
         } else {
           throw error; // Any other refusal, such as EPOCH_UNKNOWN, needs an operator.
         }
       }
-      if (ended === 'REPLACED' || ended === 'REMOVED') {
+      if (ended === 'SESSION_END_REPLACED' || ended === 'SESSION_END_REMOVED') {
         return ended;
       }
-      if (ended === 'RESET') {
+      if (ended === 'SESSION_END_RESET') {
         member = {epoch: '0'};
       }
     }
@@ -166,7 +166,7 @@ export class GatewayClient {
         return reply.ended;
       }
       if (isReset(session, reply)) {
-        return 'RESET';
+        return 'SESSION_END_RESET';
       }
     }
   }

@@ -92,7 +92,7 @@ class EnrollmentTest(GatewayCase):
 
     def test_e4_only_a_revocation_ends_the_session_even_if_another_gateway_is_down(self):
         def session_after(verbs, node):
-            client = GatewayClient([self.gateway.target, "127.0.0.1:1"], self.enroll(self.token(), verb))
+            client = GatewayClient([self.gateway.target, "127.0.0.1:1"], self.enroll(self.token(), verbs[-1]))
             self.addCleanup(client.close)
             session = client.register("10.0.0.1", 5000)
 

@@ -15,6 +15,7 @@ from unittest import mock
 from fake_enrollment import SECRET, FakeEnrollment, pin_of, with_addresses
 from harness import TIMEOUT, shared_files, untrusted_files
 from rollcall import CredentialsError, GatewayError, enroll
+from rollcall._https import Deadline
 from rollcall._join_token import JoinToken
 
 _NOBODY = 65534
@@ -95,6 +96,24 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assert_fails("join token for pods", token, CredentialsError, kubernetes_token_file="token")
         self.assertFalse(self.directory.exists())
 
+    def test_a_token_with_only_loopback_addresses_is_named_as_the_cause(self):
+        for addresses in (["localhost:1"], ["127.0.1.1:1", "[::1]:1"]):
+            token = with_addresses(self.server.token, *addresses)
+            self.assertTrue(self.assert_fails("only loopback addresses", token, timeout=0).is_transient)
+        mixed = with_addresses(self.server.token, "localhost:1", "0.0.0.0:1")
+        self.assertNotIn("loopback", str(self.assert_fails("0.0.0.0:1", mixed, timeout=0)))
+        self.server.refuse(503, "wrong_master_key")
+        self.assertNotIn("loopback", str(self.assert_fails("wrong_master_key", timeout=0)))
+        self.server.served_ca = "another program"
+        self.assertFalse(self.assert_fails("only loopback addresses").is_transient)
+
+    def test_the_stored_addresses_and_those_of_the_token_share_the_timeout(self):
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        self.server.refuse(503, "wrong_master_key")
+        with mock.patch("rollcall._enrollment.Deadline", wraps=Deadline) as deadline, self.assertLogs("rollcall"):
+            enroll(with_addresses(self.server.token, "localhost:1", "localhost:2"), self.directory, timeout=9)
+        self.assertEqual([3, 3, 3], [call.args[0] for call in deadline.call_args_list])
+
     def test_server_text_is_escaped_and_truncated(self):
         self.server.refuse(403, "join_token_unknown", f"\x1b[2J{SECRET}" + "x" * 10_000)
         error = self.assert_fails(r"\x1b[2J…x")
@@ -138,7 +157,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         ):
             with self.subTest(fields):
                 self.server.fields = fields
-                self.assert_fails("sent malformed credentials")
+                self.assertNotIn("loopback", str(self.assert_fails("sent malformed credentials")))
                 self.assert_only_key_remains()
 
     def test_credentials_that_are_invalid_on_this_clock_report_the_skew(self):

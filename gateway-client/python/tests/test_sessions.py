@@ -1,6 +1,7 @@
 """Tests sessions against a running gateway: registration, termination, leader reports and unary heartbeats."""
 
 import base64
+import importlib.metadata
 import json
 import os
 import random
@@ -55,6 +56,14 @@ class SessionTest(GatewayCase):
         session._heartbeat()
         self.assertEqual([{"updated": "yes"}], [node.metadata for node in client.nodes()])
         self.assertEqual(2, listener.registered.call_count)
+
+    def test_a_node_is_listed_with_the_version_of_its_client(self):
+        client = self.client(1, self.shared().target)
+        client.register("10.0.0.1", 5000)
+        with mock.patch("rollcall._session_loop._VERSION", ""):
+            self.client(2, self.shared().target).register("10.0.0.2", 5000)
+        versions = [node.client_version for node in client.nodes()]
+        self.assertEqual([importlib.metadata.version("rollcall-client"), None], versions)
 
     def test_a_session_does_not_draw_from_the_global_random_generator(self):
         client = self.client(1, self.shared().target)

@@ -70,7 +70,7 @@ class SharedCasesTest(unittest.TestCase):
         if event == "outage":
             gateway.refuse("ABORTED")
         else:
-            gateway.ended = pb.SessionEnd.Value(event.upper())
+            gateway.ended = pb.SessionEnd.Value(f"SESSION_END_{event.upper()}")
         session._heartbeat_interval = 0.02
         eventually(lambda: listener.method_calls, "a callback")
         gateway.recover()
@@ -195,7 +195,7 @@ class SharedCasesTest(unittest.TestCase):
         gateway = self.gateway()
         gateway.registration_failures = ["DEADLINE_EXCEEDED", "FAILED_PRECONDITION"]
         targets = [gateway.target, f"127.0.0.1:{gateway.port}"][: int(addresses)]
-        gateway.ended = pb.SessionEnd.Value(event.upper())
+        gateway.ended = pb.SessionEnd.Value(f"SESSION_END_{event.upper()}")
         try:
             result = self.client(*targets).register("10.0.0.1", 5000, timeout=TIMEOUT).state.value
         except GatewayError as e:
@@ -273,7 +273,7 @@ class SharedCasesTest(unittest.TestCase):
             self.assertEqual(0, wait.call_args.args[0])
             # A session that ends at its first heartbeat must not cause a busy loop.
             for is_immediate in (True, False):
-                gateway.ended = pb.EXPIRED
+                gateway.ended = pb.SESSION_END_EXPIRED
                 loop._step()
                 self.assertEqual(is_immediate, wait.call_args.args[0] == 0)
 

@@ -61,6 +61,7 @@
             <dt>${Formats.capitalized(node.state().name())} since</dt><dd><time datetime="${node.entry().statusSince().toString()}">${Formats.timestamp(node.entry().statusSince())}</time>, <span class="nowrap">${Formats.ago(node.entry().statusSince(), model.now())}</span></dd>
             <dt>Epoch</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
+            <dt>Client version</dt><dd>@if(node.details().clientVersion() == null)<span class="muted">unknown</span>@else${node.details().clientVersion()}@endif</dd>
             <dt>Reported leader</dt><dd data-testid="claim">@if(node.claim().isPresent())@template.part.claim(claim = node.claim().get())<span class="muted">, ${Formats.ago(node.claim().get().at(), model.now())}</span>@else<span class="muted">none since the gateway started</span>@endif</dd>
             <dt>Capabilities</dt><dd>@if(node.details().capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : node.details().capabilities())<span class="tag">${capability}</span> @endfor</dd>
         </dl>

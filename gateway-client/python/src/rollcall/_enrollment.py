@@ -8,7 +8,7 @@ import socket
 import threading
 import time
 from pathlib import Path
-from typing import Any, Dict, List, Optional, Sequence, Tuple, Union
+from typing import Any, Collection, Dict, List, Optional, Sequence, Tuple, Union
 
 from . import _arguments, _node_key
 from ._backoff import jitter, retry_delay
@@ -16,6 +16,7 @@ from ._credentials import Credentials, read_ca_certificates, read_certificates, 
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._enrollment_port import EnrollmentPort, pinned_ca
 from ._errors import CredentialsError, GatewayError, combine_failures
+from ._hosts import is_loopback
 from ._https import Deadline
 from ._issued import Issued
 from ._join_token import JoinToken
@@ -119,7 +120,7 @@ def _needs_token(
     if pod_token and state.kubernetes_token_file:  # The pod may now mount its token elsewhere.
         state = dataclasses.replace(state, kubernetes_token_file=pod_token)
     try:
-        share = _share(timeout, state.enroll_addresses)
+        share = _share(timeout, {*state.enroll_addresses, *token.addresses})
         renewed = _request(directory, state, None, share, threading.Event(), fallbacks=token.addresses)
     except GatewayError as e:
         if e.is_transient:
@@ -148,7 +149,7 @@ def _is_for_another_gateway(token: JoinToken, issued: Path, replace: bool, timeo
     return replace
 
 
-def _share(timeout: float, addresses: Sequence[str]) -> float:
+def _share(timeout: float, addresses: Collection[str]) -> float:
     return min(MAX_REQUEST_TIMEOUT, max(1.0, timeout / len(addresses)))
 
 
@@ -206,6 +207,7 @@ def _request(
     elif _NAME.fullmatch(name):  # An unusual host name must not prevent the enrollment.
         proof["name"] = name
     failures: List[GatewayError] = []
+    ca = None  # With a token, it stays None unless an address leads to the token's gateway.
     for target in dict.fromkeys([*jitter.sample(state.enroll_addresses, len(state.enroll_addresses)), *fallbacks]):
         port = EnrollmentPort(target, Deadline(request_timeout, canceled))
         try:
@@ -221,7 +223,17 @@ def _request(
             if e.reason is not None and not e.is_transient:
                 raise  # Every gateway would refuse this request.
             failures.append(e)
-    raise combine_failures(sorted(failures, key=str))
+    failure = combine_failures(sorted(failures, key=str))
+    if token is not None and ca is None and failure.reason is None and all(map(is_loopback, token.addresses)):
+        # A transient failure stays transient, because a gateway on this machine may still be starting.
+        raise GatewayError(
+            "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
+            " machine, add the gateway's host name to public-addresses in gateway.yaml (and to enroll-addresses, if"
+            f" set), check that host is 0.0.0.0, and create a new join token. On this machine: {failure}",
+            failure.code,
+            is_transient=failure.is_transient,
+        )
+    raise failure
 
 
 def _proof(state: EnrollmentState, token: Optional[JoinToken]) -> Tuple[Dict[str, Any], Optional[str]]:

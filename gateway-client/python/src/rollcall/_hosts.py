@@ -14,6 +14,7 @@ _log = logging.getLogger("rollcall")
 _CLOSE_TIMEOUT = 1.0
 _NODE_PORT = 8090
 _ADDRESS = r"[A-Za-z0-9_.:%\[\]-]+"  # An address can become part of an HTTP header.
+_LOOPBACK = r"(?i)127(\.\d+){3}|::1|(.*\.)?localhost(\.localdomain)?\.?"  # RFC 6761 §6.3 reserves the names.
 
 
 class Endpoint(NamedTuple):
@@ -47,6 +48,11 @@ def address(text: str, default_port: int = _NODE_PORT) -> Tuple[str, int]:
 def canonical(text: str, default_port: int = _NODE_PORT) -> str:
     """Normalizes an address to ``host:port``, with an IPv6 address in brackets. Raises ValueError if malformed."""
     return join_address(*address(text, default_port))
+
+
+def is_loopback(target: str) -> bool:
+    """Returns whether ``host:port`` means the local machine. Resolves no name."""
+    return re.fullmatch(_LOOPBACK, address(target)[0]) is not None
 
 
 def join_address(host: str, port: int) -> str:

@@ -41,6 +41,7 @@ class Node:
     ``incarnation`` identifies the node's current session, and ``epoch`` is the epoch in which that session registered.
     ``joining`` is true until the node reports ready; see :class:`ClusterMember`. ``leader_eligible`` is false for a
     node that can neither bootstrap nor lead the cluster. ``unready`` is true if it has taken back its ready report.
+    ``client_version`` is the Rollcall version of the node's client, or None if it sent none.
     """
 
     id: int
@@ -57,6 +58,7 @@ class Node:
     joining: bool
     leader_eligible: bool
     unready: bool = False
+    client_version: Optional[str] = None
 
     @classmethod
     def _of(cls, node: pb.NodeInfo) -> "Node":
@@ -75,6 +77,7 @@ class Node:
             node.joining,
             not node.leader_ineligible,
             node.unready,
+            node.client_version or None,
         )
 
     @classmethod

@@ -1,6 +1,7 @@
 """The state machine that keeps one node registered."""
 
 import dataclasses
+import importlib.metadata
 import logging
 import secrets
 import threading
@@ -24,6 +25,12 @@ _CLEANUP_TIMEOUT = 2.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
+
+# Read at import time, because an upgrade of the installed package does not change the code of a running process.
+try:
+    _VERSION = importlib.metadata.version("rollcall-client")
+except importlib.metadata.PackageNotFoundError:
+    _VERSION = ""  # A copy of the sources that was not installed has no version.
 
 
 class SessionLoop:
@@ -325,11 +332,11 @@ class SessionLoop:
 
     def _end_if_final(self, cause: int) -> bool:
         """Ends the loop if the cause of the session's end forbids another registration. Returns whether it ended."""
-        if cause == pb.REPLACED:
+        if cause == pb.SESSION_END_REPLACED:
             self._end(SessionState.REPLACED)
-        elif cause == pb.REMOVED:
+        elif cause == pb.SESSION_END_REMOVED:
             self._end(SessionState.REMOVED)
-        elif cause == pb.RESET and self.member_of_epoch != 0:
+        elif cause == pb.SESSION_END_RESET and self.member_of_epoch != 0:
             # RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
             self._end(SessionState.EPOCH_ENDED)
         return self._state.is_terminal
@@ -394,6 +401,7 @@ class SessionLoop:
             joining=is_joining,
             unready=self.is_unready and not is_joining,
             leader_ineligible=not self._description.leader_eligible,
+            client_version=_VERSION,
         )
         reply = self._calls.call(REGISTER_NODE, request, timeout)
         self._accepted_description = self._description

@@ -5,27 +5,27 @@ from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
-ANY_IDENTITY: Permission
-ANY_NODE: Permission
-CERTIFICATE_HOLDER: Permission
-CHANGE: Traffic
 DESCRIPTOR: _descriptor.FileDescriptor
-EXPIRED: SessionEnd
-HEARTBEAT: Traffic
-NODE_ITSELF: Permission
-NODE_ITSELF_OR_OPERATOR: Permission
-OPERATOR: Permission
+PERMISSION_ANY_IDENTITY: Permission
+PERMISSION_ANY_NODE: Permission
+PERMISSION_CERTIFICATE_HOLDER: Permission
 PERMISSION_FIELD_NUMBER: _ClassVar[int]
+PERMISSION_NODE_ITSELF: Permission
+PERMISSION_NODE_ITSELF_OR_OPERATOR: Permission
+PERMISSION_OPERATOR: Permission
 PERMISSION_UNSPECIFIED: Permission
-READ: Traffic
-REMOVED: SessionEnd
-REPLACED: SessionEnd
-RESET: SessionEnd
+SESSION_END_EXPIRED: SessionEnd
+SESSION_END_REMOVED: SessionEnd
+SESSION_END_REPLACED: SessionEnd
+SESSION_END_RESET: SessionEnd
+SESSION_END_UNKNOWN: SessionEnd
 SESSION_END_UNSPECIFIED: SessionEnd
 SUBJECT_FIELD_NUMBER: _ClassVar[int]
+TRAFFIC_CHANGE: Traffic
 TRAFFIC_FIELD_NUMBER: _ClassVar[int]
+TRAFFIC_HEARTBEAT: Traffic
+TRAFFIC_READ: Traffic
 TRAFFIC_UNSPECIFIED: Traffic
-UNKNOWN: SessionEnd
 permission: _descriptor.FieldDescriptor
 subject: _descriptor.FieldDescriptor
 traffic: _descriptor.FieldDescriptor
@@ -241,7 +241,7 @@ class LeaderState(_message.Message):
     def __init__(self, leader_id: _Optional[int] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ...) -> None: ...
 
 class NodeInfo(_message.Message):
-    __slots__ = ["capabilities", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "status", "unready"]
+    __slots__ = ["capabilities", "client_version", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "status", "unready"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -250,6 +250,7 @@ class NodeInfo(_message.Message):
         value: str
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_VERSION_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     IP_ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -264,6 +265,7 @@ class NodeInfo(_message.Message):
     STATUS_FIELD_NUMBER: _ClassVar[int]
     UNREADY_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
+    client_version: str
     epoch: int
     incarnation: int
     ip_address: str
@@ -277,7 +279,7 @@ class NodeInfo(_message.Message):
     revision: int
     status: str
     unready: bool
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ..., unready: bool = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ..., unready: bool = ..., client_version: _Optional[str] = ...) -> None: ...
 
 class Position(_message.Message):
     __slots__ = ["branch", "registry_id", "revision"]
@@ -300,7 +302,7 @@ class ProbeTarget(_message.Message):
     def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ...) -> None: ...
 
 class RegisterNodeRequest(_message.Message):
-    __slots__ = ["capabilities", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "unready"]
+    __slots__ = ["capabilities", "client_version", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "unready"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -309,6 +311,7 @@ class RegisterNodeRequest(_message.Message):
         value: str
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_VERSION_FIELD_NUMBER: _ClassVar[int]
     HAS_DISK_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     IP_ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -321,6 +324,7 @@ class RegisterNodeRequest(_message.Message):
     PORT_FIELD_NUMBER: _ClassVar[int]
     UNREADY_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
+    client_version: str
     has_disk: bool
     incarnation: int
     ip_address: str
@@ -332,7 +336,7 @@ class RegisterNodeRequest(_message.Message):
     nodes_limit: int
     port: int
     unready: bool
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ..., client_version: _Optional[str] = ...) -> None: ...
 
 class RegisterNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "heartbeat_interval_ms", "is_bootstrap", "leader", "message", "node_id", "node_timeout_ms", "nodes", "registry_id", "registry_version", "revision", "status", "term"]

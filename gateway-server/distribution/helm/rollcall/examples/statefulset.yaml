@@ -58,11 +58,7 @@ spec:
         # Replace this container with your program, which only has to read the credentials directory.
         - name: node
           image: registry.example.org/rollcall:VERSION
-          command: [rollcall, register, --credentials=/run/rollcall, --ip=$(POD_IP), --port=5000]
-          env:
-            - name: POD_IP
-              valueFrom:
-                fieldRef: {fieldPath: status.podIP}
+          command: [rollcall, register, --credentials=/run/rollcall, "--address=:5000"]
           resources:
             requests: {cpu: 10m}
             limits: {memory: 256Mi}

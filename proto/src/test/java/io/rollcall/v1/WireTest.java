@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto.ReservedRange;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
@@ -16,8 +18,8 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
- * Guards the wire format that deployed nodes depend on. The golden file {@code wire.txt} lists every field and method,
- * so that the format cannot change by accident.
+ * Guards the wire format that deployed nodes depend on. The golden file {@code wire.txt} lists every field, enum value
+ * and method, so that the format cannot change by accident.
  */
 class WireTest {
     private static final ServiceDescriptor SERVICE =
@@ -103,13 +105,29 @@ class WireTest {
     void methodsRestrictedToTheNodeItself_haveExactlyOneSubjectField() {
         for (MethodDescriptor method : SERVICE.getMethods()) {
             Permission permission = method.getOptions().getExtension(GatewayProto.permission);
-            boolean isSelfOnly =
-                    permission == Permission.NODE_ITSELF || permission == Permission.NODE_ITSELF_OR_OPERATOR;
+            boolean isSelfOnly = permission == Permission.PERMISSION_NODE_ITSELF
+                    || permission == Permission.PERMISSION_NODE_ITSELF_OR_OPERATOR;
             assertThat(method.getInputType().getFields().stream()
                             .filter(field -> field.getOptions().getExtension(GatewayProto.subject)))
                     .as(method.getName())
                     .hasSize(isSelfOnly ? 1 : 0);
         }
+    }
+
+    /** Enum values share the scope that contains their enum, so a value without a prefix blocks its name for all. */
+    @Test
+    void everyEnumValue_startsWithTheNameOfItsEnum() {
+        assertThat(enumValues()).isNotEmpty().allSatisfy(value -> {
+            String words = value.getType().getName().replaceAll("(?<=.)(?=[A-Z])", "_");
+            assertThat(value.getName()).startsWith(words.toUpperCase(Locale.ROOT) + "_");
+        });
+    }
+
+    private static List<EnumValueDescriptor> enumValues() {
+        List<EnumDescriptor> enums =
+                new ArrayList<>(GatewayProto.getDescriptor().getEnumTypes());
+        GatewayProto.getDescriptor().getMessageTypes().forEach(message -> enums.addAll(message.getEnumTypes()));
+        return enums.stream().flatMap(type -> type.getValues().stream()).toList();
     }
 
     private static List<String> describe() {
@@ -122,6 +140,9 @@ class WireTest {
             for (ReservedRange range : message.toProto().getReservedRangeList()) {
                 lines.add(message.getName() + " reserved " + range.getStart() + ".." + (range.getEnd() - 1));
             }
+        }
+        for (EnumValueDescriptor value : enumValues()) {
+            lines.add(value.getType().getName() + " " + value.getNumber() + " " + value.getName());
         }
         for (MethodDescriptor method : SERVICE.getMethods()) {
             lines.add(SERVICE.getFullName() + "/" + method.getName() + " "

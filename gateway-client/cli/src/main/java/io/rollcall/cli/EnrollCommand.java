@@ -85,7 +85,7 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     private boolean shouldKeep;
 
     @Option(
-            names = "--address",
+            names = "--enroll-address",
             paramLabel = "HOST[:PORT]",
             split = ",",
             description = "Renews once at this enrollment port, for a directory that has missed a move of the gateway.")
@@ -102,7 +102,7 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         Optional<String> token = addresses.isEmpty() ? joinToken() : Optional.empty();
         if (!addresses.isEmpty() && (shouldKeep || joinToken != null)) {
             throw new IllegalArgumentException(
-                    "--address cannot be combined with --keep or a join token; running processes follow the renewed directory");
+                    "--enroll-address cannot be combined with --keep or a join token; running processes follow the renewed directory");
         }
         return shouldKeep ? StopSignal.run(() -> run(token)) : run(token);
     }

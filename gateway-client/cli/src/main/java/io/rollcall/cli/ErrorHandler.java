@@ -40,7 +40,10 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
     @Override
     public int handleParseException(ParameterException problem, String[] arguments) {
         String message = new PastedSecrets(arguments).maskQuoted(String.valueOf(problem.getMessage()));
-        return fail(problem.getCommandLine(), message + hint(problem, List.of(arguments)) + " (see --help)", ExitCode.USAGE);
+        return fail(
+                problem.getCommandLine(),
+                message + hint(problem, List.of(arguments)) + " (see --help)",
+                ExitCode.USAGE);
     }
 
     private static String hint(ParameterException problem, List<String> given) {

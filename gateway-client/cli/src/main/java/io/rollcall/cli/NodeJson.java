@@ -55,7 +55,8 @@ final class NodeJson {
                 .put("joined_at", node.joinedAt().toString())
                 .put("epoch", node.epoch());
         new TreeMap<>(node.metadata()).forEach(json.putObject("metadata")::put);
-        json.put("leader", view.leader().nodeId().equals(OptionalInt.of(node.id())))
+        json.put("client_version", node.clientVersion().orElse(null))
+                .put("leader", view.leader().nodeId().equals(OptionalInt.of(node.id())))
                 .put("bootstrap_node", bootstrap.nodeId().equals(OptionalInt.of(node.id())))
                 .put("ready", node.isLive() && !node.joining() && !node.unready() && wait.isEmpty())
                 .put("joining", node.joining())

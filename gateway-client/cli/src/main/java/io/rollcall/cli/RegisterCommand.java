@@ -3,22 +3,20 @@ package io.rollcall.cli;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
-import io.rollcall.client.NodeDescription;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
-import io.rollcall.net.HostPort;
 import io.rollcall.process.StopSignal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -26,22 +24,15 @@ import picocli.CommandLine.Option;
         description = {
             "Lists a node until interrupted.",
             "The node never bootstraps or leads a cluster. To form a cluster, use an adapter or a client library.",
-            "The certificate determines the node ID. The node is removed when the command exits.",
+            "The certificate determines the node ID. The node deregisters when the command exits.",
             "Waits for an unavailable gateway, and for a wrong clock to be corrected."
         },
-        footer = "  rollcall register --credentials alpha/node-1 --ip 10.0.0.7 --port 5000")
+        footer = "  rollcall register --credentials alpha/node-1 --address :5000")
 final class RegisterCommand extends GatewayCommand implements SessionListener {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-    @Option(names = "--gateway-host", paramLabel = "HOST", description = "Gateway host. Overrides --target.")
-    private @Nullable String host;
-
-    @Option(
-            names = "--gateway-port",
-            paramLabel = "PORT",
-            defaultValue = "8090",
-            description = "Gateway port, used with --gateway-host. Default: 8090.")
-    private int port;
+    @Mixin
+    private NodeOptions node = new NodeOptions();
 
     @Option(
             names = "--node-id",
@@ -49,42 +40,18 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
             description = "Expected node ID. The command fails if the certificate is for a different node.")
     private @Nullable Integer nodeId;
 
-    @Option(
-            names = "--ip",
-            paramLabel = "ADDRESS",
-            description = "Address that this node advertises to other nodes. Default: the address from which this"
-                    + " machine reaches the gateway.")
-    private @Nullable String address;
-
-    @Option(
-            names = "--port",
-            paramLabel = "PORT",
-            defaultValue = "5000",
-            description = "Port that this node advertises to other nodes. Default: 5000.")
-    private int nodePort;
-
-    @Option(
-            names = "--capability",
-            paramLabel = "NAME",
-            split = ",",
-            defaultValue = "raft,gossip,test",
-            description = "Comma-separated capabilities of the node. Default: raft,gossip,test.")
-    private List<String> capabilities = List.of();
-
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
-    private Map<String, String> metadata = new LinkedHashMap<>();
-
     private final CountDownLatch shutdown = new CountDownLatch(1);
     private volatile boolean isTerminated;
 
     @Override
     public Integer call() throws Exception {
+        node.validate();
         return StopSignal.run(this::run);
     }
 
     private int run() throws InterruptedException {
         output.onWriteError(shutdown::countDown);
-        try (GatewayClient client = host == null ? gateway.open() : gateway.open(List.of(HostPort.text(host, port)))) {
+        try (GatewayClient client = gateway.open()) {
             if (nodeId != null && !client.nodeId().equals(OptionalInt.of(nodeId))) {
                 throw new IllegalArgumentException("--node-id is " + nodeId + ", but the certificate "
                         + gateway.files().certificate() + " belongs to "
@@ -103,10 +70,11 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
     private void register(GatewayClient client) throws InterruptedException {
         while (true) {
             try {
-                NodeDescription node = NodeDescription.of(address == null ? client.localAddress() : address, nodePort)
-                        .capabilities(capabilities.toArray(String[]::new))
-                        .metadata(metadata);
-                client.register(node, this, gateway.timeout());
+                if (node.host().isEmpty()) {
+                    client.stats(); // Until the gateway responds, the route may change, as when a VPN starts.
+                }
+                String host = node.host().orElseGet(client::localAddress);
+                client.register(node.describe(host, text -> output.event("warning", text)), this, gateway.timeout());
                 return;
             } catch (GatewayException e) {
                 if (!e.isTransient() || Thread.currentThread().isInterrupted()) {

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.supervisor.LocalAddress;
 import io.rollcall.cli.supervisor.LocalNode;
 import io.rollcall.cli.supervisor.MemberSupervisor;
 import io.rollcall.cli.supervisor.Recipe;
@@ -8,23 +9,19 @@ import io.rollcall.cli.supervisor.Volume;
 import io.rollcall.client.Enrollment;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayClient;
-import io.rollcall.client.NodeDescription;
-import io.rollcall.net.Host;
-import io.rollcall.net.HostPort;
 import io.rollcall.process.StopSignal;
-import io.rollcall.process.SupervisorStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,9 +36,9 @@ import picocli.CommandLine.Parameters;
                     + " etcd and MongoDB."
         },
         footer = {
-            "  rollcall run --credentials web --address 10.0.0.7:8000 \\",
+            "  rollcall run --credentials web --address :8000 \\",
             "    --check 'curl -fs localhost:8000' -- python3 -m http.server",
-            "  rollcall run --credentials /srv/etcd/credentials --address 10.0.0.7:2379 \\",
+            "  rollcall run --credentials /srv/etcd/credentials --address :2379 \\",
             "    --volume /srv/etcd --check 'recipes/etcd check' -- recipes/etcd server"
         })
 final class RunCommand extends GatewayCommand {
@@ -50,12 +47,8 @@ final class RunCommand extends GatewayCommand {
     @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The server, which must stay in the foreground.")
     private List<String> command = List.of();
 
-    @Option(
-            names = "--address",
-            paramLabel = "HOST:PORT",
-            required = true,
-            description = "Where clients reach the server.")
-    private String address = "";
+    @Mixin
+    private NodeOptions options = new NodeOptions();
 
     @Option(
             names = "--check",
@@ -65,7 +58,10 @@ final class RunCommand extends GatewayCommand {
                     "Shell command that exits with 0 while the server works. It may print 'leader TERM' or 'quorum lost'.")
     private String check = "";
 
-    @Option(names = "--volume", paramLabel = "DIR", description = "Existing directory. The server uses DIR/data.")
+    @Option(
+            names = "--volume",
+            paramLabel = "DIR",
+            description = "Existing directory. The server uses DIR/data. The volume remembers the node's host.")
     private @Nullable Path volume;
 
     @Option(names = "--adopt", description = "Accepts existing data as the namespace's cluster.")
@@ -80,12 +76,6 @@ final class RunCommand extends GatewayCommand {
 
     @Option(names = "--members", paramLabel = "ID", split = ",", description = "IDs of all members, for --position.")
     private List<Integer> members = new ArrayList<>();
-
-    @Option(names = "--capability", paramLabel = "NAME", split = ",", description = "Capabilities of the node.")
-    private List<String> capabilities = new ArrayList<>();
-
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
-    private Map<String, String> metadata = new LinkedHashMap<>();
 
     @Option(
             names = "--check-interval",
@@ -116,9 +106,7 @@ final class RunCommand extends GatewayCommand {
             throw new IllegalArgumentException(
                     "--position and --members require each other; they and --adopt require --volume");
         }
-        if (metadata.keySet().stream().anyMatch(key -> key.startsWith(SupervisorStatus.PREFIX))) {
-            throw new IllegalArgumentException("--metadata: keys that start with 'rollcall.' are reserved");
-        }
+        options.validate();
         Recipe recipe = new Recipe(
                 command,
                 check,
@@ -126,9 +114,8 @@ final class RunCommand extends GatewayCommand {
                 Duration.ofSeconds(checkInterval),
                 Duration.ofSeconds(checkTimeout),
                 Duration.ofSeconds(stopTimeout));
-        NodeDescription description = describe();
         try {
-            return StopSignal.run(() -> supervise(recipe, description), recipe.stopTimeout());
+            return StopSignal.run(() -> supervise(recipe), recipe.stopTimeout());
         } catch (IOException | UncheckedIOException e) {
             String reason = e instanceof FileSystemException ? e.toString() : e.getMessage();
             output.error("cannot use the volume: " + reason, ExitCode.WRITE_FAILED, "write_failed");
@@ -136,22 +123,17 @@ final class RunCommand extends GatewayCommand {
         }
     }
 
-    private NodeDescription describe() {
-        if (!address.matches("(\\[.*]|[^:]*):\\d+")) {
-            throw new IllegalArgumentException("--address: " + address + " (expected: HOST:PORT)");
-        }
-        HostPort parsed = HostPort.parse(address, 1);
-        return new NodeDescription(Host.advertisable(parsed.host()), parsed.port(), capabilities, metadata, 0, true);
-    }
-
-    private int supervise(Recipe recipe, NodeDescription description) throws IOException, InterruptedException {
+    private int supervise(Recipe recipe) throws IOException, InterruptedException {
         try (Volume locked = volume == null ? null : new Volume(volume)) {
             if (locked != null) {
                 locked.validate(mayAdopt);
             }
             enroll(recipe.checkInterval());
             try (GatewayClient client = gateway.open()) {
-                LocalNode node = new LocalNode(client, description, this::log);
+                String host = options.host().isPresent()
+                        ? options.host().get()
+                        : LocalAddress.await(client, locked, recipe.checkInterval(), this::log);
+                LocalNode node = new LocalNode(client, options.describe(host, this::log), this::log);
                 if (locked == null) {
                     new ServiceSupervisor(node, recipe).run();
                 } else {

@@ -2,11 +2,10 @@ package io.rollcall.cli;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** Provides the version from the JAR manifest. */
+/** Provides the output of {@code --version}. */
 final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        String version = Main.class.getPackage().getImplementationVersion();
-        return new String[] {"rollcall " + (version == null ? "(development build)" : version)};
+        return new String[] {"rollcall " + io.rollcall.process.Version.current()};
     }
 }

@@ -7,6 +7,7 @@ import io.rollcall.client.NodeStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +19,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class XdsStatusCommandTest {
     private static Node node(int id, String host, NodeStatus status) {
         return new Node(
-                id, host, 5000, List.of(), Map.of(), status, Instant.EPOCH, Instant.EPOCH, 1, 1, false, false, true);
+                id,
+                host,
+                5000,
+                List.of(),
+                Map.of(),
+                status,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                1,
+                1,
+                false,
+                false,
+                true,
+                Optional.empty());
     }
 
     /**
@@ -53,7 +67,8 @@ class XdsStatusCommandTest {
                 1,
                 joining,
                 !joining,
-                true);
+                true,
+                Optional.empty());
 
         assertThat(XdsStatusCommand.findExcluded(List.of(notReady, node(2, "10.0.0.1", NodeStatus.ACTIVE))))
                 .containsOnly(Map.entry(notReady, "not ready"));

@@ -4,6 +4,7 @@ import static io.rollcall.client.EnrollmentException.permanent;
 
 import io.rollcall.join.JoinToken;
 import io.rollcall.join.KeyFingerprint;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,13 @@ import org.slf4j.LoggerFactory;
 public final class Enrollment {
     private static final Logger log = LoggerFactory.getLogger(Enrollment.class);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
+    /** The time that remains for the last retry, so that a timeout does not hide the cause of the earlier failures. */
+    private static final Duration MIN_RETRY_TIME = Duration.ofSeconds(1);
+
+    /** The failures which show that the token's gateway is not at an address. */
+    private static final Set<String> NO_GATEWAY = Set.of(
+            EnrollmentException.UNREACHABLE, EnrollmentException.WRONG_PORT, EnrollmentException.UNTRUSTED_SERVER);
     /** The refusals after which the join token is tried. {@link EnrollmentPort} accepts them only from a verified gateway. */
     private static final Set<String> NEEDS_TOKEN = Set.of("not_enrolled", "key_expired");
 
@@ -49,7 +57,7 @@ public final class Enrollment {
         this.clock = clock;
         this.random = random;
         this.writer = new EnrollmentWriter(this.directory.path());
-        this.ports = new EnrollmentPorts(clock, random);
+        this.ports = new EnrollmentPorts(clock, System::nanoTime, random);
     }
 
     /**
@@ -205,14 +213,17 @@ public final class Enrollment {
                 return ports.send(
                         token.addresses(),
                         List.of(),
-                        timeout,
+                        timeout.minusNanos(System.nanoTime() - start),
                         (port, share) ->
                                 port.send(request, List.of(port.fetchCa(token.pin(), share)), "the join token", share));
             } catch (EnrollmentException e) {
                 Duration pause = backoff.next(MAX_BACKOFF);
                 if (!e.isTransient()
-                        || pause.plusNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
-                    throw e;
+                        || pause.plus(MIN_RETRY_TIME)
+                                        .plusNanos(System.nanoTime() - start)
+                                        .compareTo(timeout)
+                                >= 0) {
+                    throw explainLoopback(token, e);
                 }
                 try {
                     Thread.sleep(pause.toMillis());
@@ -222,6 +233,23 @@ public final class Enrollment {
                 }
             }
         }
+    }
+
+    /** A transient failure stays transient, because a gateway on this machine may still be starting. */
+    private static EnrollmentException explainLoopback(JoinToken token, EnrollmentException failure) {
+        if (!NO_GATEWAY.contains(failure.reason())
+                || !token.addresses().stream().map(HostPort::host).allMatch(Host::isLoopback)) {
+            return failure;
+        }
+        return new EnrollmentException(
+                failure.reason(),
+                failure.isTransient(),
+                "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
+                        + " machine, add the gateway's host name to public-addresses in gateway.yaml (and to"
+                        + " enroll-addresses, if set), check that host is 0.0.0.0, and create a new join token. On"
+                        + " this machine: "
+                        + String.valueOf(failure.getMessage()).replace(EnrollmentPort.IF_MOVED, ""),
+                failure);
     }
 
     /**

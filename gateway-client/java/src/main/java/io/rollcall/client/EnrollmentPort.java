@@ -3,6 +3,7 @@ package io.rollcall.client;
 import static io.rollcall.client.EnrollmentException.permanent;
 
 import io.rollcall.join.KeyFingerprint;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
 import io.rollcall.pem.Pem;
@@ -27,8 +28,8 @@ record EnrollmentPort(HostPort address, Clock clock) {
     /** The maximum length of a server's text in a message. */
     static final int MAX_QUOTED_LENGTH = 400;
 
-    private static final String IF_MOVED =
-            "; if an enrolled node has missed a move, run 'rollcall enroll --address HOST'";
+    static final String IF_MOVED =
+            "; if an enrolled node has missed a move, run 'rollcall enroll --credentials DIR --enroll-address HOST'";
 
     private static final Pattern ERROR_CODE = Pattern.compile("[a-z_]{1,64}");
     /** Matches the JDK's messages for a port that uses no TLS, requires a client certificate or requires HTTP/2. */
@@ -129,8 +130,9 @@ record EnrollmentPort(HostPort address, Clock clock) {
             return unreachable("the host name cannot be resolved; check this machine's DNS, or correct the gateway's"
                     + " public-addresses and create a new join token" + IF_MOVED);
         }
+        String firewall = Host.isLoopback(address.host()) ? "" : ", and that no firewall blocks its enroll-port";
         return unreachable((failure instanceof SocketTimeoutException ? "no response in time" : text)
-                + "; check that the gateway is running, and that no firewall blocks its enroll-port" + IF_MOVED);
+                + "; check that the gateway is running" + firewall + IF_MOVED);
     }
 
     private EnrollmentException unreachable(String cause) {

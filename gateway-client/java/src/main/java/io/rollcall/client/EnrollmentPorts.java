@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import java.time.Clock;
 import java.time.Duration;
@@ -10,11 +11,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** Sends a request to one gateway's enrollment port after another, until a gateway accepts or refuses it. */
 final class EnrollmentPorts {
-    /** An address's share is at least a third of the timeout, however many addresses there are. */
+    /** An address's share is at least a third of the remaining time, however many addresses there are. */
     private static final int MAX_SHARES = 3;
 
     /** The permanent failures that concern only one address. */
@@ -25,15 +27,18 @@ final class EnrollmentPorts {
             EnrollmentException.INVALID_REPLY);
 
     private final Clock clock;
+    private final LongSupplier nanoTime;
     private final RandomGenerator random;
 
-    EnrollmentPorts(Clock clock, RandomGenerator random) {
+    EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator random) {
         this.clock = clock;
+        this.nanoTime = nanoTime;
         this.random = random;
     }
 
     /**
-     * Tries each address at most once. The first address is random, which spreads the load.
+     * Tries each address at most once, and divides the timeout among them. The first address is random, which spreads
+     * the load.
      *
      * @param fallbacks the addresses to try last
      * @param request receives a port and its share of the timeout
@@ -44,12 +49,15 @@ final class EnrollmentPorts {
             List<HostPort> fallbacks,
             Duration timeout,
             BiFunction<EnrollmentPort, Duration, T> request) {
-        Duration share = timeout.dividedBy(Math.min(addresses.size(), MAX_SHARES));
+        long start = nanoTime.getAsLong();
         List<EnrollmentException> failures = new ArrayList<>();
         List<HostPort> order = new ArrayList<>(addresses);
         Collections.rotate(order, random.nextInt(order.size()));
         order.addAll(fallbacks);
-        for (HostPort address : new LinkedHashSet<>(order)) {
+        Set<HostPort> distinct = new LinkedHashSet<>(order);
+        for (HostPort address : distinct) {
+            Duration remaining = timeout.minusNanos(nanoTime.getAsLong() - start);
+            Duration share = remaining.dividedBy(Math.min(distinct.size() - failures.size(), MAX_SHARES));
             try {
                 return request.apply(new EnrollmentPort(address, clock), share);
             } catch (EnrollmentException e) {
@@ -57,7 +65,8 @@ final class EnrollmentPorts {
                         || (!e.isTransient() && !ADDRESS_FAULTS.contains(e.reason()))) {
                     throw e;
                 }
-                failures.add(e);
+                // The first of equal failures is reported, and a loopback address fails on most machines.
+                failures.add(Host.isLoopback(address.host()) ? failures.size() : 0, e);
             }
         }
         // Prefer a transient failure, because that gateway may recover. Among those, prefer a gateway's own message.

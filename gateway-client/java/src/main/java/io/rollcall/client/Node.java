@@ -4,6 +4,7 @@ import io.rollcall.v1.NodeInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A node's entry in the gateway's registry.
@@ -17,6 +18,7 @@ import java.util.Map;
  * @param joining whether the node has not reported ready yet; see {@link ClusterMember}
  * @param unready whether the node has taken back its ready report; see {@link ClusterMember#setReady}
  * @param leaderEligible whether the node can bootstrap or lead the cluster
+ * @param clientVersion the Rollcall version of the node's client, such as {@code 0.1.0}, or empty if it sent none
  */
 public record Node(
         int id,
@@ -31,7 +33,8 @@ public record Node(
         long epoch,
         boolean joining,
         boolean unready,
-        boolean leaderEligible) {
+        boolean leaderEligible,
+        Optional<String> clientVersion) {
 
     public Node {
         capabilities = List.copyOf(capabilities);
@@ -57,7 +60,8 @@ public record Node(
                 info.getEpoch(),
                 info.getJoining(),
                 info.getUnready(),
-                !info.getLeaderIneligible());
+                !info.getLeaderIneligible(),
+                Optional.of(info.getClientVersion()).filter(version -> !version.isEmpty()));
     }
 
     static List<Node> listOf(List<NodeInfo> infos) {

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.grpc.Status;
+import io.rollcall.process.Version;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
@@ -296,10 +297,10 @@ final class SessionLoop {
 
     private void handleNotFound(HeartbeatResponse reply) {
         switch (reply.getEnded()) {
-            case REPLACED -> end(SessionState.REPLACED);
-            case REMOVED -> end(SessionState.REMOVED);
+            case SESSION_END_REPLACED -> end(SessionState.REPLACED);
+            case SESSION_END_REMOVED -> end(SessionState.REMOVED);
             // RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
-            case RESET -> {
+            case SESSION_END_RESET -> {
                 if (memberOfEpoch != 0) {
                     end(SessionState.EPOCH_ENDED);
                 } else {
@@ -379,9 +380,9 @@ final class SessionLoop {
     private Registration resolveInDoubt(GatewayException refusal, Duration timeout) {
         HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
         SessionEnd cause = reply.getEnded();
-        if (cause == SessionEnd.REPLACED
-                || cause == SessionEnd.REMOVED
-                || (cause == SessionEnd.RESET && memberOfEpoch != 0)) {
+        if (cause == SessionEnd.SESSION_END_REPLACED
+                || cause == SessionEnd.SESSION_END_REMOVED
+                || (cause == SessionEnd.SESSION_END_RESET && memberOfEpoch != 0)) {
             handleNotFound(reply);
             throw refusal;
         }
@@ -404,6 +405,7 @@ final class SessionLoop {
                 .setUnready(isUnready && !joining)
                 .setLeaderIneligible(!isLeaderEligible)
                 .setHasDisk(hasDisk)
+                .setClientVersion(Version.current())
                 .build();
     }
 

@@ -34,6 +34,7 @@ class ArchitectureTest {
                     "io.rollcall.join..",
                     "io.rollcall.net..",
                     "io.rollcall.pem..",
+                    "io.rollcall.process..",
                     "io.rollcall.text..",
                     "io.rollcall.tls..",
                     "io.rollcall.v1..",

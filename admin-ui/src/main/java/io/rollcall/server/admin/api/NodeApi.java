@@ -85,6 +85,7 @@ public record NodeApi(NodeActions actions) {
         json.put("joined_at", node.entry().joinedAt());
         json.put("epoch", node.entry().epoch());
         json.put("metadata", new TreeMap<>(node.details().metadata()));
+        json.put("client_version", node.details().clientVersion());
         json.put("leader", node.leader());
         json.put("bootstrap_node", node.bootstrapNode());
         json.put("leader_claim", node.claim());

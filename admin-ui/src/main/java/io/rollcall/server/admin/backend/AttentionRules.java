@@ -165,7 +165,7 @@ public final class AttentionRules {
                         + node.details().host(),
                 node.joinedAt(),
                 "the node connects from another machine, and only programs on that machine can reach it",
-                "register each node with an address that the other nodes can reach, for example with 'rollcall register --ip'");
+                "register each node with an address that the other nodes can reach, for example with 'rollcall register --address HOST:PORT'");
     }
 
     private static Issue unwritable(StoreHealth.Failure failure) {

@@ -7,7 +7,7 @@ package io.rollcall.server.admin.connect;
 public enum Language {
     SHELL("Shell", "--target %s \\\n  ", """
             # Lists the node. To form a cluster, use an adapter, Java or Python.
-            rollcall register %s--credentials %s --port 5000
+            rollcall register %s--credentials %s --address :5000
             """),
     JAVA("Java", ".target(\"%s\")\n        ", """
             GatewayClient client = GatewayClient.builder()

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.process.Version;
 import io.rollcall.server.admin.backend.AttentionRules;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.ActionRefusedException;
@@ -14,7 +15,6 @@ import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.base.system.Version;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;

@@ -1218,6 +1218,7 @@ components:
         host: {type: string}
         port: {type: integer}
         capabilities: {type: array, items: {type: string}}
+        client_version: {type: [string, "null"], description: Null if the client did not send its Rollcall version.}
         status:
           type: string
           enum: [active, suspected, failed, offline, operator, reader]

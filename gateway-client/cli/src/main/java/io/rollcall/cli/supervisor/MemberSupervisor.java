@@ -55,6 +55,7 @@ public final class MemberSupervisor {
             if (volume.epochFile().epoch().isEmpty()) {
                 prepareFirstStart();
             }
+            volume.write(Entry.HOST, node.description().host());
             try (Membership membership = new Membership(node, volume.epochFile(), status("", ""))) {
                 while (true) {
                     serve(membership, awaitRole(membership));

@@ -44,6 +44,8 @@ public final class Volume implements AutoCloseable {
     enum Entry {
         /** A random ID. An epoch does not identify the cluster, because a reinstalled gateway repeats epochs. */
         CLUSTER,
+        /** The host that this member last advertised; see {@link LocalAddress}. */
+        HOST,
         /** The other members' last known addresses. */
         PEERS,
         /** Set before the node waits for a {@link Recovery} or for a conflict to end, until it is ready again. */

@@ -7,6 +7,7 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -59,6 +60,7 @@ class AdmissionsTest {
                 epoch,
                 true,
                 false,
-                true);
+                true,
+                Optional.empty());
     }
 }

@@ -105,12 +105,12 @@ public final class FakeGateway implements AutoCloseable {
 
     /** Expires the node's lease. */
     public void expire(int nodeId) {
-        namespace.endSession(nodeId, SessionEnd.EXPIRED);
+        namespace.endSession(nodeId, SessionEnd.SESSION_END_EXPIRED);
     }
 
     /** Removes the node, as an operator would. */
     public void remove(int nodeId) {
-        namespace.endSession(nodeId, SessionEnd.REMOVED);
+        namespace.endSession(nodeId, SessionEnd.SESSION_END_REMOVED);
     }
 
     /** Replaces the node's session, as if another process had registered with the same id. */

@@ -109,7 +109,7 @@ final class FakeNamespace {
         NodeInfo node = drop(nodeId, reason);
         if (holdsUnconfirmedGrant(node)) {
             incrementEpoch();
-        } else if (reason == SessionEnd.EXPIRED && isMember(node)) {
+        } else if (reason == SessionEnd.SESSION_END_EXPIRED && isMember(node)) {
             bootstrap = bootstrap.withExpired(Stream.concat(bootstrap.expired().stream(), Stream.of(node)));
         }
     }
@@ -244,7 +244,7 @@ final class FakeNamespace {
     }
 
     synchronized void replace(int nodeId) {
-        NodeInfo node = drop(nodeId, SessionEnd.REPLACED);
+        NodeInfo node = drop(nodeId, SessionEnd.SESSION_END_REPLACED);
         if (holdsUnconfirmedGrant(node)) {
             incrementEpoch();
         }
@@ -253,7 +253,7 @@ final class FakeNamespace {
 
     synchronized void reset() {
         for (int nodeId : List.copyOf(nodes.keySet())) {
-            drop(nodeId, SessionEnd.RESET);
+            drop(nodeId, SessionEnd.SESSION_END_RESET);
         }
         incrementEpoch();
     }
@@ -308,7 +308,9 @@ final class FakeNamespace {
         bootstrap.checkMembership(request.getMemberOfEpoch());
         NodeInfo earlier = nodes.get(request.getNodeId());
         boolean isRetry = earlier != null && earlier.getIncarnation() == request.getIncarnation();
-        if (earlier != null && !isRetry && holdsUnconfirmedGrant(drop(request.getNodeId(), SessionEnd.REPLACED))) {
+        if (earlier != null
+                && !isRetry
+                && holdsUnconfirmedGrant(drop(request.getNodeId(), SessionEnd.SESSION_END_REPLACED))) {
             incrementEpoch();
         }
         boolean isJoining = request.getJoining();
@@ -328,6 +330,7 @@ final class FakeNamespace {
                 .setJoining(isJoining)
                 .setUnready((earlier != null && isRetry) ? earlier.getUnready() : request.getUnready())
                 .setLeaderIneligible(request.getLeaderIneligible())
+                .setClientVersion(request.getClientVersion())
                 .setEpoch(bootstrap.epoch())
                 .setNodeId(request.getNodeId())
                 .setIpAddress(request.getIpAddress())
@@ -358,7 +361,7 @@ final class FakeNamespace {
             if (!bootstrap.isConfirmed()) {
                 NodeInfo holder = bootstrap.holder();
                 if (holder != null) {
-                    drop(holder.getNodeId(), SessionEnd.RESET);
+                    drop(holder.getNodeId(), SessionEnd.SESSION_END_RESET);
                 }
                 setBootstrap(new FakeBootstrap(request.getMemberOfEpoch(), null, true));
             }
@@ -403,7 +406,7 @@ final class FakeNamespace {
                 .setBranch(branch);
         if (!isLive(request.getNodeId(), request.getIncarnation())) {
             return reply.setStatus("not_found")
-                    .setEnded(endedSessions.getOrDefault(request.getIncarnation(), SessionEnd.UNKNOWN))
+                    .setEnded(endedSessions.getOrDefault(request.getIncarnation(), SessionEnd.SESSION_END_UNKNOWN))
                     .build();
         }
         heartbeatCounts.merge(request.getNodeId(), 1, Integer::sum);
@@ -416,7 +419,7 @@ final class FakeNamespace {
     synchronized RemoveNodeResponse remove(RemoveNodeRequest request) {
         boolean live = isLive(request.getNodeId(), request.getIncarnation());
         if (live) {
-            endSession(request.getNodeId(), SessionEnd.REMOVED);
+            endSession(request.getNodeId(), SessionEnd.SESSION_END_REMOVED);
         }
         return RemoveNodeResponse.newBuilder()
                 .setStatus(live ? "removed" : "not_found")

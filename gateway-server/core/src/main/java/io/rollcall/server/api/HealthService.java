@@ -1,13 +1,13 @@
 package io.rollcall.server.api;
 
 import io.grpc.stub.StreamObserver;
+import io.rollcall.process.Version;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.health.Readiness;
 import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.error.Replies;
-import io.rollcall.server.base.system.Version;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;

@@ -6,14 +6,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The details that a node sends when it registers.
  *
  * @param host a host name or an IP address; IPv6 addresses have no brackets
  * @param port the node's port, from 1 to 65535
+ * @param clientVersion the Rollcall version of the node's client, or null if it sent none
  */
-public record NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {
+public record NodeDetails(
+        String host,
+        int port,
+        List<String> capabilities,
+        Map<String, String> metadata,
+        @Nullable String clientVersion) {
+    public static final int MAX_VERSION_LENGTH = 64;
+
     /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
     public static final String PORT_PREFIX = "port.";
 
@@ -39,6 +48,11 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
     public NodeDetails {
         capabilities = intern(capabilities);
         metadata = intern(metadata);
+        clientVersion = clientVersion == null ? null : intern(clientVersion);
+    }
+
+    public NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {
+        this(host, port, capabilities, metadata, null);
     }
 
     private static List<String> intern(List<String> texts) {
@@ -104,7 +118,9 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
 
     /** Returns the approximate size in memory, which is the text plus the overhead of each string. */
     public int estimatedBytes() {
-        return bytes() + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());
+        // All versions count the same, so that a namespace that has used up its memory can still upgrade its clients.
+        int version = clientVersion == null ? 0 : STRING_OVERHEAD_BYTES + MAX_VERSION_LENGTH;
+        return bytes() + version + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());
     }
 
     /** Returns the total size of the metadata keys and values, in UTF-8 bytes. */

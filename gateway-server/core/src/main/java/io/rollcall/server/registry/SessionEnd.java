@@ -16,7 +16,7 @@ public record SessionEnd(
     }
 
     /**
-     * The reason why a session ended. Each value maps to the protocol's {@code SessionEnd} constant of the same name.
+     * The reason why a session ended. Each value maps to the protocol's constant {@code SESSION_END_<name>}.
      */
     public enum Reason {
         /** The node registered again with a new session. */

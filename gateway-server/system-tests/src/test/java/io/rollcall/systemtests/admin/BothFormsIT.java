@@ -73,8 +73,9 @@ class BothFormsIT {
     void reads_agree_inEveryStateOfACluster() throws Exception {
         assertReadsAgree("'bootstrap':'open'");
 
-        NodeCalls.join(
-                cluster.node(1), 1, request -> request.addCapabilities("raft").putMetadata("zone", "North"));
+        NodeCalls.join(cluster.node(1), 1, request -> request.setClientVersion("0.1.0")
+                .addCapabilities("raft")
+                .putMetadata("zone", "North"));
         NodeCalls.join(cluster.node(2), 2, request -> request.setJoining(false).setIpAddress("fd00::2"));
         NodeCalls.join(cluster.node(3), 3, request -> request.putMetadata("rollcall.waiting-for", "node 9"));
         NodeCalls.join(cluster.node(4), 4, request -> request.setJoining(false).setLeaderIneligible(true));
@@ -84,7 +85,7 @@ class BothFormsIT {
         NodeCalls.reportReady(cluster.node(1), 1, 1);
         NodeCalls.reportLeader(cluster.node(1), 1, 101, 7);
         NodeCalls.reportLeader(cluster.node(2), 2, 102, 7);
-        assertReadsAgree("'leader':true", "'claimant_id':2");
+        assertReadsAgree("'leader':true", "'client_version':'0.1.0'", "'claimant_id':2");
         for (String filter : List.of("--capability raft", "--search zone=north", "--search node/1")) {
             assertThat(agreedJson("node list NAMESPACE " + filter)).as(filter).hasSize(1);
         }

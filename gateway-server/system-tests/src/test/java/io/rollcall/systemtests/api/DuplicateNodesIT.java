@@ -42,7 +42,7 @@ class DuplicateNodesIT {
             for (int replaced = 1; replaced <= 3; replaced++) {
                 register(alternating.get((replaced + 1) % 2), 1, replaced + 1);
                 assertThat(heartbeat(alternating.get(replaced % 2), 1, replaced).getEnded())
-                        .isEqualTo(SessionEnd.REPLACED);
+                        .isEqualTo(SessionEnd.SESSION_END_REPLACED);
             }
             gateway.awaitLogged(ALARM_TEXT);
             assertThat(ConsoleHttp.scrape(gateway))

@@ -117,7 +117,7 @@ class LeaseCommitIT {
             faults.release();
             for (Future<HeartbeatResponse> reply : List.of(unaryReply, streamReply)) {
                 assertThat(reply.get().getStatus()).isEqualTo("not_found");
-                assertThat(reply.get().getEnded()).isEqualTo(SessionEnd.EXPIRED);
+                assertThat(reply.get().getEnded()).isEqualTo(SessionEnd.SESSION_END_EXPIRED);
             }
             assertThat(statuses(channel)).containsExactly("failed");
         }

@@ -19,12 +19,17 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
+import io.rollcall.process.Version;
 import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
@@ -58,6 +63,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -166,10 +172,45 @@ class AnyGatewayIT {
 
             ApiClient api =
                     new ApiClient(ConsoleHttp.client(other), other.consoleUrl(), console.addToken("job", "operator"));
+            assertClientVersions(first, other, console, api);
             await("the owner to receive the API token")
                     .until(() -> api.send("POST /namespaces/alpha/evict-nodes", "{'nodes': ['1'], 'reason': 'a test'}")
                                     .status()
                             == 200);
+        }
+    }
+
+    /** Node 1 has registered without a version. Registers node 2 through the gateway that is not the owner. */
+    private static void assertClientVersions(
+            RunningGateway owner, RunningGateway other, ConsoleHttp console, ApiClient api) throws Exception {
+        String version = Version.current();
+        assertThat(version).matches("[0-9]+[.][0-9]+[.][0-9]+.*");
+        try (MemberChannel atOwner = node(owner, 1);
+                GatewayClient client = GatewayClient.builder()
+                        .target(other.target())
+                        .credentials(NodeCredentials.fromDirectory(
+                                other.certs().namespace("alpha").nodeDirectory(2)))
+                        .build()) {
+            client.register(NodeDescription.of("10.0.0.2", 5000));
+
+            assertThat(client.nodes().nodes())
+                    .extracting(Node::clientVersion)
+                    .containsExactly(Optional.empty(), Optional.of(version));
+            assertThat(stub(atOwner)
+                            .getNodes(GetNodesRequest.getDefaultInstance())
+                            .getNodesList())
+                    .extracting(NodeInfo::getClientVersion)
+                    .containsExactly("", version);
+            assertThat(api.ok("GET /namespaces/alpha/nodes/1")
+                            .get("client_version")
+                            .isNull())
+                    .isTrue();
+            assertThat(api.ok("GET /namespaces/alpha/nodes/2")
+                            .get("client_version")
+                            .asText())
+                    .isEqualTo(version);
+            assertThat(console.page("/namespaces/alpha/nodes/1")).containsPattern("Client version.*>unknown<");
+            assertThat(console.page("/namespaces/alpha/nodes/2")).contains("Client version</dt><dd>" + version);
         }
     }
 

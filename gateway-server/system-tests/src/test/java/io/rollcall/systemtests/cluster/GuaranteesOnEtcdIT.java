@@ -128,7 +128,7 @@ class GuaranteesOnEtcdIT {
             gateway.elapse(Duration.ofSeconds(2));
             assertThat(listed(node)).isEmpty();
 
-            assertThat(heartbeat(node, 1, 11).getEnded()).isEqualTo(SessionEnd.EXPIRED);
+            assertThat(heartbeat(node, 1, 11).getEnded()).isEqualTo(SessionEnd.SESSION_END_EXPIRED);
             assertThatThrownBy(() -> register(node, 1, 11)).hasMessageContaining("expired");
         }
     }

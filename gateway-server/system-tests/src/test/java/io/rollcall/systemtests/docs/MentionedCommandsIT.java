@@ -139,7 +139,6 @@ class MentionedCommandsIT {
         }
         List<String> arguments = words.subList(next, words.size());
         boolean isPartial = arguments.isEmpty()
-                || arguments.contains("$OPTIONS")
                 || (arguments.size() == 1 && arguments.get(0).startsWith("-"));
         command.getCommandSpec().parser().collectErrors(true);
         programs.get(words.get(0)).parseArgs(words.stream().skip(1).toArray(String[]::new));

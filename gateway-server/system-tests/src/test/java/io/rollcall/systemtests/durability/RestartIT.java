@@ -114,7 +114,9 @@ class RestartIT {
                 MemberChannel node1 = node(gateway, 1);
                 MemberChannel node2 = node(gateway, 2)) {
             register(node1, 1, 11);
-            register(node2, 2, 22);
+            NodeCalls.join(node2, 2, request -> request.setJoining(false)
+                    .setIncarnation(22)
+                    .setClientVersion("1.2.3"));
             term = stub(node1)
                     .updateLeader(UpdateLeaderRequest.newBuilder()
                             .setLeaderId(1)
@@ -132,6 +134,11 @@ class RestartIT {
         try (InProcessGateway gateway = builder.start();
                 MemberChannel node1 = node(gateway, 1);
                 MemberChannel node3 = node(gateway, 3)) {
+            assertThat(stub(node1)
+                            .getNodes(GetNodesRequest.getDefaultInstance())
+                            .getNodesList())
+                    .extracting(NodeInfo::getClientVersion)
+                    .containsExactly("", "1.2.3");
             gateway.elapse(Duration.ofSeconds(55));
             assertThat(stub(node1)
                             .heartbeat(HeartbeatRequest.newBuilder()

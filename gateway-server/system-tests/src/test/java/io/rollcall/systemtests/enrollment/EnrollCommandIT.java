@@ -147,9 +147,8 @@ class EnrollCommandIT {
     @Test
     void theXdsCredentialsOfABootstrapFile_renewTheDirectory() throws Exception {
         run(OK, "enroll", token.format());
-        JsonNode server = new ObjectMapper()
-                .readTree(run(OK, "xds", "status", "bootstrap"))
-                .at("/xds_servers/0");
+        JsonNode server =
+                new ObjectMapper().readTree(run(OK, "xds", "bootstrap")).at("/xds_servers/0");
         assertThat(server.get("server_uri").asText()).isEqualTo(gateway.target());
         Path issued = EnrolledFiles.current(node);
         EnrolledFiles.expire(node);

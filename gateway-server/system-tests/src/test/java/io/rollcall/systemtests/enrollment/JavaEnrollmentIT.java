@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,39 @@ class JavaEnrollmentIT {
         } finally {
             clients.forEach(GatewayClient::close);
         }
+    }
+
+    @Test
+    void aTokenWithOnlyLoopbackAddresses_isNamedAsTheCause_unlessItsGatewayResponds() throws Exception {
+        JoinToken token = admin.token(namespace, 1);
+        Duration brief = Duration.ofSeconds(1);
+        for (String addresses : List.of("localhost:1", "127.0.1.1:1,[::1]:1")) {
+            assertThatThrownBy(() -> enrollAt(addresses, token, brief))
+                    .hasMessageContainingAll("only loopback addresses", "public-addresses", "cannot reach gateway")
+                    .hasMessageNotContainingAny("firewall", "--enroll-address")
+                    .matches(e -> ((EnrollmentException) e).isTransient());
+        }
+        assertThatThrownBy(() -> enrollAt("localhost:1,0.0.0.0:1,127.0.0.1:1", token, brief))
+                .hasMessageStartingWith("cannot reach gateway 0.0.0.0:1")
+                .hasMessageContaining("firewall");
+
+        JoinToken ofAnotherGateway = new JoinToken(token.addresses(), namespace, "A".repeat(43), token.secret());
+        assertThatThrownBy(() -> enrollAt(gateway.enrollAddress(), ofAnotherGateway, TIMEOUT))
+                .hasMessageContainingAll("only loopback addresses", "does not match the pin")
+                .matches(e -> !((EnrollmentException) e).isTransient());
+
+        admin.admin()
+                .revokeJoinToken(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
+        assertThatThrownBy(() -> enrollAt(gateway.enrollAddress(), token, TIMEOUT))
+                .hasMessageContaining("refused the request")
+                .hasMessageNotContaining("loopback");
+    }
+
+    private void enrollAt(String addresses, JoinToken token, Duration timeout) {
+        List<HostPort> parsed = Stream.of(addresses.split(","))
+                .map(text -> HostPort.parse(text, 1))
+                .toList();
+        Enrollment.in(dir, timeout).enroll(new JoinToken(parsed, namespace, token.pin(), token.secret()).format());
     }
 
     @Test

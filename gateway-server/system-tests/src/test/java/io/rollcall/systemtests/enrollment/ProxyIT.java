@@ -99,7 +99,8 @@ class ProxyIT {
         run(0, "enroll", token, "--timeout=30s");
         Path issued = EnrolledFiles.current(node);
         EnrolledFiles.expire(node);
-        try (ChildProcess register = ChildProcess.rollcall(List.of(), jvmOptions, environment, "register")) {
+        try (ChildProcess register =
+                ChildProcess.rollcall(List.of(), jvmOptions, environment, "register", "--address=:5000")) {
             register.awaitLine("staying registered");
         }
 

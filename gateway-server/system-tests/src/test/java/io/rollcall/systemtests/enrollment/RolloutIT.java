@@ -215,7 +215,7 @@ class RolloutIT {
         missAMove();
         try (GatewayClient client = builder().build()) {
             assertThatThrownBy(client::stats).hasMessageContaining("[::1]");
-            assertThatThrownBy(() -> enrollment.renewAt(List.of())).hasMessageContaining("--address");
+            assertThatThrownBy(() -> enrollment.renewAt(List.of())).hasMessageContaining("--enroll-address");
 
             enrollment.renewAt(List.of("localhost"));
 
@@ -260,7 +260,7 @@ class RolloutIT {
                 "enroll",
                 "--timeout=60s",
                 "--credentials=" + dir,
-                "--address=" + gateway.enrollAddress())) {
+                "--enroll-address=" + gateway.enrollAddress())) {
             command.awaitText("renewed node/1");
         }
     }

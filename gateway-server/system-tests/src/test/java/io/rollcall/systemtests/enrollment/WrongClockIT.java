@@ -63,7 +63,8 @@ class WrongClockIT {
                 .enroll(admin.token(admin.newNamespace(), 1).format());
         EnrolledFiles.expire(dir);
 
-        assertWaitsForTheClock(days, "node 1 registered", "register", "--timeout=3s", "--credentials=" + dir);
+        assertWaitsForTheClock(
+                days, "node 1 registered", "register", "--address=:5000", "--timeout=3s", "--credentials=" + dir);
     }
 
     @ParameterizedTest
@@ -85,7 +86,12 @@ class WrongClockIT {
                 .enroll(admin.token(admin.newNamespace(), 1).format());
         Path copy = Files.copy(dir.resolve("cert.pem"), dir.resolve("copy.pem"));
         return new String[] {
-            "register", "--timeout=3s", "--target=" + gateway.target(), "--credentials=" + dir, "--cert=" + copy
+            "register",
+            "--address=:5000",
+            "--timeout=3s",
+            "--target=" + gateway.target(),
+            "--credentials=" + dir,
+            "--cert=" + copy
         };
     }
 }

@@ -213,6 +213,10 @@ class CommandLineIT {
                 GatewayClient real = client(node("eta", 3))) {
             first.awaitLine("staying registered");
             second.awaitLine("staying registered");
+            first.awaitLine("other machines cannot reach this node at the loopback address");
+            assertThat(real.nodes().nodes())
+                    .hasSize(2)
+                    .allMatch(node -> node.port() == 5000 && node.capabilities().isEmpty());
 
             assertThat(real.join(NODE).awaitStart()).isEqualTo(new ClusterStart(1, true, false, List.of()));
         }
@@ -221,8 +225,8 @@ class CommandLineIT {
     @Test
     void register_listsTheNodeWithItsOptions_untilItIsEvicted() throws Exception {
         Path node = node("theta", 1);
-        try (Command register =
-                command(node, "register", "--node-id=1", "--ip=10.0.0.1", "--capability=a,b", "--metadata=zone=c")) {
+        try (Command register = command(
+                node, "register", "--node-id=1", "--address=10.0.0.1:5000", "--capability=a,b", "--metadata=zone=c")) {
             register.awaitLine("node 1 registered in epoch 1");
             assertThat(runForOutput(EXIT_OK, node, "node", "list")).contains("ineligible", "10.0.0.1:5000", "a,b");
             assertThat(runForOutput(EXIT_OK, node, "node", "list", "--format={metadata.zone}"))
@@ -297,7 +301,8 @@ class CommandLineIT {
     void nodeZero_isDistinctFromNoNode_andAReaderCanOnlyRead() throws Exception {
         Path reader = gateway.certs().namespace("zero").readerDirectory();
         assertThat(runForOutput(EXIT_OK, reader, "status", "--json")).contains("\"leader\":null");
-        assertThat(runForOutput(EXIT_USAGE, reader, "register")).contains("reader/monitor is not a node");
+        assertThat(runForOutput(EXIT_USAGE, reader, "register", "--address=:5000"))
+                .contains("reader/monitor is not a node");
 
         try (GatewayClient client = client(node("zero", 0))) {
             new DiscoveryNode(client).joinCluster(NODE);
@@ -324,7 +329,7 @@ class CommandLineIT {
     @Tag("long")
     void anInterruptedRegister_deregistersTheNode() throws Exception {
         try (ChildProcess register = gateway.commandLine(
-                node("beta", 1), "register", "--json", "--timeout", "60s", "--ip", "node-1.example")) {
+                node("beta", 1), "register", "--json", "--timeout", "60s", "--address=node-1.example:5000")) {
             register.awaitLine("{\"event\":\"registered\",\"node_id\":1,");
             assertThat(run(EXIT_OK, node("beta", 2), "node", "list")).hasSize(2);
             assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds", "status"))
@@ -343,8 +348,8 @@ class CommandLineIT {
     @CsvSource({
         "node watch, nodes at revision",
         "xds relay --listen=0, listening",
-        "register --timeout=1s --target=localhost:1, retrying",
-        "register --target=nowhere.invalid, retrying"
+        "register --address=:5000 --timeout=1s --target=localhost:1, retrying",
+        "register --address=:5000 --target=nowhere.invalid, retrying"
     })
     void aLongRunningCommand_exitsWithZeroAfterSigterm(String line, String started) throws Exception {
         try (ChildProcess command = gateway.commandLine(node("alpha", 4), line.split(" "))) {
@@ -458,7 +463,7 @@ class CommandLineIT {
                 .contains("FAIL  DNS: nowhere.invalid");
         assertThat(runForOutput(EXIT_USAGE, valid, "node", "list", "--tarbet", "x"))
                 .contains("--tarbet", "--help");
-        assertThat(runForOutput(EXIT_USAGE, valid, "register", "--node-id", "5"))
+        assertThat(runForOutput(EXIT_USAGE, valid, "register", "--address=:5000", "--node-id", "5"))
                 .contains("--node-id is 5, but", "belongs to node 4");
     }
 
@@ -467,7 +472,7 @@ class CommandLineIT {
             strings = {
                 "status",
                 "node watch",
-                "register",
+                "register --address=:5000",
                 "doctor",
                 "xds relay --listen 0",
                 "xds bootstrap",
@@ -562,7 +567,7 @@ class CommandLineIT {
     @Test
     void anArgumentThatStartsWithAnAtSign_isNotReadAsAFile(@TempDir Path testDir) throws Exception {
         Path file = Files.writeString(testDir.resolve("ops"), "planned --force");
-        try (Command register = command(node("zeta", 1), "register")) {
+        try (Command register = command(node("zeta", 1), "register", "--address=:5000")) {
             register.awaitLine("staying registered");
 
             assertThat(runForOutput(

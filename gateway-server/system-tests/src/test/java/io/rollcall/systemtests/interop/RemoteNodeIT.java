@@ -1,12 +1,15 @@
 package io.rollcall.systemtests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.EpochFile;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.TestNetwork;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code rollcall register} on another host than the gateway. */
+/** Runs {@code rollcall register} and {@code rollcall run} on another host than the gateway. */
 @Tag("long")
 class RemoteNodeIT {
     @Test
@@ -29,8 +32,8 @@ class RemoteNodeIT {
             console.signIn("admin", gateway.consolePassword());
             String target = "--target=" + network.balancerAddress() + ":" + gateway.port();
 
-            try (ChildProcess remote = register(host.exec(), gateway, 1, target);
-                    ChildProcess local = register(List.of(), gateway, 2, target, "--ip=127.0.0.1")) {
+            try (ChildProcess remote = register(host.exec(), gateway, 1, target, "--address=:5000");
+                    ChildProcess local = register(List.of(), gateway, 2, target, "--address=127.0.0.1:5000")) {
                 remote.awaitLine("staying registered");
                 local.awaitLine("staying registered");
                 assertThat(console.page("/namespaces/alpha"))
@@ -38,7 +41,7 @@ class RemoteNodeIT {
                         .doesNotContain("loopback", "0.0.0.0");
             }
 
-            try (ChildProcess remote = register(host.exec(), gateway, 3, target, "--ip=127.0.0.1")) {
+            try (ChildProcess remote = register(host.exec(), gateway, 3, target, "--address=127.0.0.1:5000")) {
                 remote.awaitLine("staying registered");
                 assertThat(console.page("/namespaces/alpha"))
                         .contains("node 3 advertises the loopback address 127.0.0.1");
@@ -46,6 +49,53 @@ class RemoteNodeIT {
                 assertThat(console.page("/namespaces/alpha")).doesNotContain("loopback");
             }
         }
+    }
+
+    @Test
+    void s1_aVolume_keepsItsAddressWithoutTheGateway_andMovesOnlyOnceTheGatewayResponds(@TempDir Path dir)
+            throws Exception {
+        try (TestNetwork network = new TestNetwork();
+                InProcessGateway gateway =
+                        GatewayBuilder.in(dir).options("--host=0.0.0.0").start()) {
+            TestNetwork.Host first = network.add();
+            TestNetwork.Host second = network.add();
+            Path volume = Files.createDirectory(dir.resolve("volume"));
+            String target = network.balancerAddress() + ":" + gateway.port();
+
+            for (String address : List.of(target, "nowhere.invalid")) {
+                try (ChildProcess member = run(first, gateway, volume, address)) {
+                    member.awaitText("serving at " + first.address());
+                    await().until(EpochFile.in(volume)::hasBeenReady);
+                    assertThat(member.terminate()).isZero();
+                }
+            }
+            second.cutOff(true);
+            try (ChildProcess member = run(second, gateway, volume, target)) {
+                member.awaitText("waiting for this machine to have the volume's address " + first.address());
+                second.cutOff(false);
+                member.awaitText("serving at " + second.address());
+                assertThat(member.terminate()).isZero();
+            }
+            assertThat(volume.resolve("rollcall-host")).hasContent(second.address());
+        }
+    }
+
+    private static ChildProcess run(TestNetwork.Host host, InProcessGateway gateway, Path volume, String target) {
+        return ChildProcess.rollcall(
+                host.exec(),
+                List.of(),
+                Map.of(),
+                "run",
+                "--address=:2379",
+                "--target=" + target,
+                "--server-name=localhost",
+                "--credentials=" + gateway.certs().namespace("alpha").nodeDirectory(1),
+                "--volume=" + volume,
+                "--check=true",
+                "--",
+                "sh",
+                "-c",
+                "touch $ROLLCALL_DATA/rows; echo serving at $ROLLCALL_HOST; exec sleep 600");
     }
 
     private static ChildProcess register(List<String> wrapper, InProcessGateway gateway, int id, String... options) {

@@ -79,7 +79,8 @@ final class Machine {
 
     void start(String... options) throws IOException {
         String members = server == StockServer.GALERA ? " --members 1,2,3 " : " ";
-        environment.put("OPTIONS", "--address " + address() + ":" + server.port + members + String.join(" ", options));
+        environment.put("ADDRESS", address() + ":" + server.port);
+        environment.put("OPTIONS", members + String.join(" ", options));
         manage(List.of("sh", "-c", "exec " + server.unitCommand()), Set.of(0, 1, 2));
     }
 

@@ -138,6 +138,9 @@ class RunCommandIT {
                 "--address=127.0.0.1:700" + id,
                 "--check-interval=1s",
                 "--check=cd " + home(id) + " && [ -e started ] && if [ -e check ]; then . ./check; fi"));
+        for (String option : options) {
+            all.removeIf(preset -> preset.startsWith(option.replaceFirst("=.*", "") + "="));
+        }
         all.addAll(options);
         if (!options.contains("--")) {
             all.addAll(List.of(
@@ -180,6 +183,37 @@ class RunCommandIT {
 
         member(1, "--adopt").awaitLog("in the role restart");
         assertThat(operator.stats().bootstrapped()).isTrue();
+    }
+
+    @Test
+    void s1_anAddressWithoutAHost_comesFromTheVolume_orElseFromTheRoute() throws Exception {
+        String down = "--target=127.0.0.1:1";
+        Path host = Files.writeString(home(1).resolve("volume/rollcall-host"), "127.0.0.8"); // Not a member yet.
+        member(1, "--address=:7001", down)
+                .awaitLog("because --address has no host")
+                .stop();
+        member(1, "--address=:7001")
+                .awaitReady()
+                .awaitLog("cannot reach this node at the loopback address")
+                .stop();
+        assertThat(home(1).resolve("started")).content().contains("ROLLCALL_HOST=127.0.0.1\n");
+        assertThat(host).hasContent("127.0.0.1");
+
+        member(1, "--address=127.0.0.9:7001").awaitLog("starting node").stop();
+        member(1, "--address=:7001", down)
+                .awaitLog("using the volume's address 127.0.0.9")
+                .stop();
+
+        for (String elsewhere : List.of("203.0.113.77", "2001:db8::77", "db.example.org")) {
+            Files.writeString(host, elsewhere);
+            member(1, "--address=:7001")
+                    .awaitLog("the route to the gateway has only a loopback address")
+                    .stop();
+            assertThat(host).hasContent(elsewhere);
+        }
+        assertThat(new Run(2, List.of("--address=:7002", down)).server())
+                .as("a service")
+                .isPresent();
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.server.base.system.Version;
+import io.rollcall.process.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 

@@ -3,8 +3,8 @@ package io.rollcall.server.app.command;
 import static io.rollcall.server.app.command.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.process.Version;
 import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.system.Version;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -66,9 +66,9 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         Quotas limits = quotas.apply(namespace);
         Traffic kind = traffic.of(call.getMethodDescriptor());
         Consumption consumption = consumptionOf(namespace);
-        NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : consumption.rateLimiter(limits);
+        NamespaceRateLimiter limiter = kind == Traffic.TRAFFIC_HEARTBEAT ? null : consumption.rateLimiter(limits);
         Context context = Context.current();
-        if (limiter != null && kind == Traffic.CHANGE) {
+        if (limiter != null && kind == Traffic.TRAFFIC_CHANGE) {
             // If the node is over its own write rate limit, store the refusal in the gRPC context instead of throwing
             // it. The write is refused later, unless the write turns out to change little or nothing (see
             // DeferredRefusal).

@@ -36,10 +36,10 @@ public final class MethodTraffic {
 
     /** Returns whether the method counts as a write. */
     public boolean isWrite(io.grpc.MethodDescriptor<?, ?> method) {
-        return of(method) == Traffic.CHANGE;
+        return of(method) == Traffic.TRAFFIC_CHANGE;
     }
 
     Traffic of(io.grpc.MethodDescriptor<?, ?> method) {
-        return byName.getOrDefault(method.getFullMethodName(), Traffic.READ);
+        return byName.getOrDefault(method.getFullMethodName(), Traffic.TRAFFIC_READ);
     }
 }

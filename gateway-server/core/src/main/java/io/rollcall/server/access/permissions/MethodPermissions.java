@@ -52,15 +52,15 @@ public final class MethodPermissions {
 
     private static final Map<String, Permission> STANDARD_METHODS = Map.of(
             "grpc.health.v1.Health/Check",
-            Permission.CERTIFICATE_HOLDER,
+            Permission.PERMISSION_CERTIFICATE_HOLDER,
             "grpc.health.v1.Health/Watch",
-            Permission.CERTIFICATE_HOLDER,
+            Permission.PERMISSION_CERTIFICATE_HOLDER,
             "grpc.health.v1.Health/List",
-            Permission.CERTIFICATE_HOLDER,
+            Permission.PERMISSION_CERTIFICATE_HOLDER,
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
-            Permission.ANY_IDENTITY,
+            Permission.PERMISSION_ANY_IDENTITY,
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
-            Permission.ANY_IDENTITY);
+            Permission.PERMISSION_ANY_IDENTITY);
 
     /** Aggregated xDS, whose clients may be unable to send a token. */
     private static final String XDS_METHOD =
@@ -78,7 +78,7 @@ public final class MethodPermissions {
             this(
                     permission,
                     subject,
-                    permission == Permission.CERTIFICATE_HOLDER
+                    permission == Permission.PERMISSION_CERTIFICATE_HOLDER
                             ? RequiredCredentials.CERTIFICATE
                             : RequiredCredentials.CERTIFICATE_AND_TOKEN);
         }
@@ -105,7 +105,7 @@ public final class MethodPermissions {
 
     MethodPermissions(ServiceDescriptor service) {
         STANDARD_METHODS.forEach((name, permission) -> byFullName.put(name, new Rule(permission, null)));
-        byFullName.put(XDS_METHOD, new Rule(Permission.ANY_IDENTITY, null, RequiredCredentials.DISCOVERY));
+        byFullName.put(XDS_METHOD, new Rule(Permission.PERMISSION_ANY_IDENTITY, null, RequiredCredentials.DISCOVERY));
         for (MethodDescriptor method : service.getMethods()) {
             Permission permission = method.getOptions().getExtension(GatewayProto.permission);
             if (permission == Permission.PERMISSION_UNSPECIFIED) {
@@ -128,7 +128,8 @@ public final class MethodPermissions {
         List<FieldDescriptor> subjects = method.getInputType().getFields().stream()
                 .filter(field -> field.getOptions().getExtension(GatewayProto.subject))
                 .toList();
-        boolean isSelfOnly = permission == Permission.NODE_ITSELF || permission == Permission.NODE_ITSELF_OR_OPERATOR;
+        boolean isSelfOnly = permission == Permission.PERMISSION_NODE_ITSELF
+                || permission == Permission.PERMISSION_NODE_ITSELF_OR_OPERATOR;
         if (!isSelfOnly && subjects.isEmpty()) {
             return null;
         }

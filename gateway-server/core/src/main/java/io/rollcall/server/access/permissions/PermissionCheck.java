@@ -31,19 +31,19 @@ final class PermissionCheck {
 
     private static boolean permits(Permission permission, Caller caller) {
         return switch (permission) {
-            case CERTIFICATE_HOLDER, ANY_IDENTITY -> true;
-            case NODE_ITSELF_OR_OPERATOR -> caller instanceof NodeCaller || caller instanceof OperatorCaller;
-            case NODE_ITSELF, ANY_NODE -> caller instanceof NodeCaller;
-            case OPERATOR -> caller instanceof OperatorCaller;
+            case PERMISSION_CERTIFICATE_HOLDER, PERMISSION_ANY_IDENTITY -> true;
+            case PERMISSION_NODE_ITSELF_OR_OPERATOR -> caller instanceof NodeCaller || caller instanceof OperatorCaller;
+            case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE -> caller instanceof NodeCaller;
+            case PERMISSION_OPERATOR -> caller instanceof OperatorCaller;
             case PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
         };
     }
 
     private static String permittedCallers(Permission permission) {
         return switch (permission) {
-            case OPERATOR -> "only an operator";
-            case NODE_ITSELF_OR_OPERATOR -> "only a node or an operator";
-            case NODE_ITSELF, ANY_NODE -> "only a node";
+            case PERMISSION_OPERATOR -> "only an operator";
+            case PERMISSION_NODE_ITSELF_OR_OPERATOR -> "only a node or an operator";
+            case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE -> "only a node";
             default -> "no caller";
         };
     }
@@ -65,7 +65,7 @@ final class PermissionCheck {
                 throw Refusal.NOT_PERMITTED.because(field + ": " + node + " (expected: " + self.node()
                         + ", the node id in your client certificate)");
             }
-        } else if (permission != Permission.NODE_ITSELF_OR_OPERATOR) {
+        } else if (permission != Permission.PERMISSION_NODE_ITSELF_OR_OPERATOR) {
             throw Refusal.NOT_PERMITTED.because(
                     field + ": " + node + " (only the node itself may make this request, not an operator)");
         }

@@ -104,7 +104,8 @@ final class HeartbeatMessages {
         if (reason.filter(Reason.REPLACED::equals).isPresent()) {
             duplicates.recordStaleHeartbeat(namespace, id);
         }
-        SessionEnd ended = reason.map(Reason::name).map(SessionEnd::valueOf).orElse(SessionEnd.UNKNOWN);
+        SessionEnd ended =
+                reason.map(it -> SessionEnd.valueOf("SESSION_END_" + it.name())).orElse(SessionEnd.SESSION_END_UNKNOWN);
         return response(state).setStatus("not_found").setEnded(ended).build();
     }
 

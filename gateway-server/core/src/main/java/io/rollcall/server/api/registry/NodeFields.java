@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Validates request fields before they are used. An invalid field is refused with {@link Refusal#BAD_FIELD} and a
@@ -29,6 +30,7 @@ final class NodeFields {
     static final int MAX_REASON_LENGTH = 512;
     static final int MAX_PAGE_SIZE = 10_000;
     private static final int MAX_PORT = 65535;
+    private static final Pattern VERSION = Pattern.compile("[A-Za-z0-9.+_-]*");
 
     private NodeFields() {}
 
@@ -45,7 +47,8 @@ final class NodeFields {
      * @param ipAddress the node's IP address or host name. The value is converted to canonical form without brackets,
      *     because other nodes connect to this address and compare it with other addresses
      */
-    static NodeDetails details(String ipAddress, int port, List<String> capabilities, Map<String, String> metadata) {
+    static NodeDetails details(
+            String ipAddress, int port, List<String> capabilities, Map<String, String> metadata, String version) {
         String host = host(ipAddress);
         if (port < 1 || port > MAX_PORT) {
             throw invalid("port: " + port + " (expected: 1 to " + MAX_PORT + ")");
@@ -57,7 +60,11 @@ final class NodeFields {
             checkText("metadata keys", entry.getKey(), 1, MAX_NAME_LENGTH);
             checkText("metadata values", entry.getValue(), 0, MAX_METADATA_VALUE_LENGTH);
         }
-        NodeDetails details = new NodeDetails(host, port, capabilities, metadata);
+        atMost("client_version", version.length(), NodeDetails.MAX_VERSION_LENGTH, "characters");
+        if (!VERSION.matcher(version).matches()) {
+            throw invalid("client_version: invalid character (expected: ASCII letters, digits or any of .+-_)");
+        }
+        NodeDetails details = new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version);
         atMost("metadata", details.metadataBytes(), MAX_METADATA_BYTES, "bytes in total");
         return details;
     }

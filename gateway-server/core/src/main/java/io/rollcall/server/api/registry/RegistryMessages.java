@@ -25,6 +25,7 @@ import io.rollcall.v1.WatchChange;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -166,6 +167,7 @@ public final class RegistryMessages {
                 .setStatus(node.status().wireName())
                 .setJoinTimestamp(seconds(node.joinedAt()))
                 .putAllMetadata(node.details().metadata())
+                .setClientVersion(Objects.requireNonNullElse(node.details().clientVersion(), ""))
                 .setIncarnation(node.session().incarnation().number())
                 .setRevision(node.revision())
                 .setJoining(node.role().isJoining())

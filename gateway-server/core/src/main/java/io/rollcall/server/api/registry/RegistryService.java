@@ -114,7 +114,11 @@ public final class RegistryService {
         NodeId id = NodeId.of(request.getNodeId());
         NamespaceName namespace = caller.namespace();
         NodeDetails details = NodeFields.details(
-                request.getIpAddress(), request.getPort(), request.getCapabilitiesList(), request.getMetadataMap());
+                request.getIpAddress(),
+                request.getPort(),
+                request.getCapabilitiesList(),
+                request.getMetadataMap(),
+                request.getClientVersion());
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(
                 request.getJoining(),

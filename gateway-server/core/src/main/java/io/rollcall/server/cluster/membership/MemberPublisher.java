@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.base.system.Version;
+import io.rollcall.process.Version;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.Requests;

@@ -2,6 +2,7 @@ package io.rollcall.server.store.audit;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.rollcall.process.Version;
 import io.rollcall.server.access.auth.IdentityListener;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.access.cert.HandshakeFailure;
@@ -12,7 +13,6 @@ import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusalListener;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.reload.ReloadListener;
-import io.rollcall.server.base.system.Version;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.AuditSink;

@@ -73,11 +73,11 @@ class MethodPermissionsTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "NODE_ITSELF, 0, TYPE_INT32, 'has 0 field(s) with the subject option (expected: one int32 field)'",
-        "NODE_ITSELF_OR_OPERATOR, 0, TYPE_INT32, 'has 0 field(s) with the subject option (expected: one int32 field)'",
-        "NODE_ITSELF, 2, TYPE_INT32, 'has 2 field(s) with the subject option (expected: one int32 field)'",
-        "NODE_ITSELF, 1, TYPE_INT64, 'has 1 field(s) with the subject option (expected: one int32 field)'",
-        "ANY_NODE, 1, TYPE_INT32, 'has 1 field(s) with the subject option (expected: none)'"
+        "PERMISSION_NODE_ITSELF, 0, TYPE_INT32, 'has 0 field(s) with the subject option (expected: one int32 field)'",
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, 0, TYPE_INT32, 'has 0 field(s) with the subject option (expected: one int32 field)'",
+        "PERMISSION_NODE_ITSELF, 2, TYPE_INT32, 'has 2 field(s) with the subject option (expected: one int32 field)'",
+        "PERMISSION_NODE_ITSELF, 1, TYPE_INT64, 'has 1 field(s) with the subject option (expected: one int32 field)'",
+        "PERMISSION_ANY_NODE, 1, TYPE_INT32, 'has 1 field(s) with the subject option (expected: none)'"
     })
     void aRequestThatDoesNotMatchItsPermission_failsConstruction(
             Permission permission, int subjects, FieldDescriptorProto.Type type, String message) throws Exception {

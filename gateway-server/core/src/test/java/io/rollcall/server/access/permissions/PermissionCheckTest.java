@@ -34,23 +34,24 @@ class PermissionCheckTest {
     void aMethod_permitsOnlyTheDeclaredKindOfCaller(Permission permission) {
         String reason =
                 switch (permission) {
-                    case OPERATOR -> " (only an operator may call this method)";
-                    case NODE_ITSELF_OR_OPERATOR -> " (only a node or an operator may call this method)";
-                    case NODE_ITSELF, ANY_NODE -> " (only a node may call this method)";
+                    case PERMISSION_OPERATOR -> " (only an operator may call this method)";
+                    case PERMISSION_NODE_ITSELF_OR_OPERATOR -> " (only a node or an operator may call this method)";
+                    case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE -> " (only a node may call this method)";
                     default -> " (no caller may call this method)";
                 };
         String forNode = "NOT_PERMITTED M: not permitted for alpha/node/3" + reason;
         String forOperator = "NOT_PERMITTED M: not permitted for alpha/operator/admin" + reason;
         String forReader = "NOT_PERMITTED M: not permitted for alpha/reader/prometheus" + reason;
-        boolean reader = permission == Permission.ANY_IDENTITY || permission == Permission.CERTIFICATE_HOLDER;
+        boolean reader = permission == Permission.PERMISSION_ANY_IDENTITY
+                || permission == Permission.PERMISSION_CERTIFICATE_HOLDER;
         boolean node =
                 switch (permission) {
-                    case OPERATOR, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
+                    case PERMISSION_OPERATOR, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
                     default -> true;
                 };
         boolean operator =
                 switch (permission) {
-                    case NODE_ITSELF, ANY_NODE, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
+                    case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
                     default -> true;
                 };
         assertThat(outcome(() -> PermissionCheck.requireMayCall(permission, NODE_3, "M")))
@@ -63,13 +64,13 @@ class PermissionCheckTest {
 
     @ParameterizedTest
     @CsvSource({
-        "NODE_ITSELF, 3, passes",
-        "NODE_ITSELF, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node id in your client certificate)'",
-        "NODE_ITSELF, 0, 'NOT_PERMITTED node_id: 0 (expected: 3, the node id in your client certificate)'",
-        "NODE_ITSELF, -3, BAD_FIELD node_id: -3 (expected: 0 to 2147483647)",
-        "NODE_ITSELF_OR_OPERATOR, 3, passes",
-        "NODE_ITSELF_OR_OPERATOR, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node id in your client certificate)'",
-        "NODE_ITSELF_OR_OPERATOR, -1, BAD_FIELD node_id: -1 (expected: 0 to 2147483647)"
+        "PERMISSION_NODE_ITSELF, 3, passes",
+        "PERMISSION_NODE_ITSELF, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node id in your client certificate)'",
+        "PERMISSION_NODE_ITSELF, 0, 'NOT_PERMITTED node_id: 0 (expected: 3, the node id in your client certificate)'",
+        "PERMISSION_NODE_ITSELF, -3, BAD_FIELD node_id: -3 (expected: 0 to 2147483647)",
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, 3, passes",
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, 7, 'NOT_PERMITTED node_id: 7 (expected: 3, the node id in your client certificate)'",
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, -1, BAD_FIELD node_id: -1 (expected: 0 to 2147483647)"
     })
     void aNode_mayActOnlyOnItself(Permission permission, int targetNode, String outcome) {
         assertThat(outcome(() -> PermissionCheck.requireMayActOn(permission, NODE_3, "node_id", targetNode)))
@@ -78,11 +79,11 @@ class PermissionCheckTest {
 
     @ParameterizedTest
     @CsvSource({
-        "NODE_ITSELF_OR_OPERATOR, 3, passes",
-        "NODE_ITSELF_OR_OPERATOR, 0, passes",
-        "NODE_ITSELF_OR_OPERATOR, 2147483647, passes",
-        "NODE_ITSELF_OR_OPERATOR, -1, BAD_FIELD node_id: -1 (expected: 0 to 2147483647)",
-        "NODE_ITSELF, 3, 'NOT_PERMITTED node_id: 3 (only the node itself may make this request, not an operator)'"
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, 3, passes",
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, 0, passes",
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, 2147483647, passes",
+        "PERMISSION_NODE_ITSELF_OR_OPERATOR, -1, BAD_FIELD node_id: -1 (expected: 0 to 2147483647)",
+        "PERMISSION_NODE_ITSELF, 3, 'NOT_PERMITTED node_id: 3 (only the node itself may make this request, not an operator)'"
     })
     void anOperator_mayActOnAnyNode_ifTheMethodPermitsOperators(Permission permission, int targetNode, String outcome) {
         assertThat(outcome(() -> PermissionCheck.requireMayActOn(permission, OPERATOR, "node_id", targetNode)))

@@ -93,7 +93,7 @@ class HeartbeatServiceTest {
     void anUnknownSession_getsNotFound() {
         sendHeartbeat(12);
         assertThat(client.received).containsExactly("not_found", "completed");
-        assertThat(client.ended).isEqualTo(SessionEnd.UNKNOWN);
+        assertThat(client.ended).isEqualTo(SessionEnd.SESSION_END_UNKNOWN);
     }
 
     @Test
@@ -130,7 +130,7 @@ class HeartbeatServiceTest {
             assertThat(alarms.all()).isEmpty();
             Registrations.register(registry.of(ALPHA), 1, incarnation);
             sendHeartbeat(incarnation - 1);
-            assertThat(client.ended).isEqualTo(SessionEnd.REPLACED);
+            assertThat(client.ended).isEqualTo(SessionEnd.SESSION_END_REPLACED);
         }
         duplicates.check();
         assertThat(alarms.all())

@@ -140,7 +140,7 @@ class KeepAliveServiceTest {
         stream.onNext(heartbeat(1, 12));
         assertThat(client.responses).singleElement().satisfies(response -> {
             assertThat(response.getStatus()).isEqualTo("not_found");
-            assertThat(response.getEnded()).isEqualTo(SessionEnd.UNKNOWN);
+            assertThat(response.getEnded()).isEqualTo(SessionEnd.SESSION_END_UNKNOWN);
         });
         assertThat(client.isCompleted).isTrue();
         assertThat(client.requested).isEqualTo(1);

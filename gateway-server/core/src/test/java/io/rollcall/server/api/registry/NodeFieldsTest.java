@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the validation of request fields, including the address with which a node registers. */
 class NodeFieldsTest {
     private static NodeDetails details(String ipAddress) {
-        return NodeFields.details(ipAddress, 5000, List.of(), Map.of());
+        return NodeFields.details(ipAddress, 5000, List.of(), Map.of(), "");
     }
 
     @ParameterizedTest
@@ -73,6 +73,29 @@ class NodeFieldsTest {
                 ipAddress,
                 "ip_address: invalid address (expected: an IPv4 address of four numbers from 0 to 255, without"
                         + " leading zeros)");
+    }
+
+    @Test
+    void aClientVersion_isBounded_andAnUpgradeNeedsNoMoreQuota() {
+        assertThat(withVersion("").clientVersion()).isNull();
+        for (String version : List.of("0.1.0-SNAPSHOT", "0.1.0.dev0", "1.2.0-rc.1+build_7", "1".repeat(64))) {
+            NodeDetails details = withVersion(version);
+            assertThat(details.clientVersion()).isEqualTo(version);
+            assertThat(details.bytes()).isEqualTo(withVersion("").bytes());
+            assertThat(details.estimatedBytes())
+                    .isEqualTo(withVersion("1").estimatedBytes())
+                    .isGreaterThan(withVersion("").estimatedBytes());
+        }
+        assertRefused(() -> withVersion("1".repeat(65)), "client_version: 65 characters (expected: at most 64)");
+        for (String version : List.of("1 0", "1\n", "<b>", "1\u001b[2J", "1\u202e", "\u0661")) {
+            assertRefused(
+                    () -> withVersion(version),
+                    "client_version: invalid character (expected: ASCII letters, digits or any of .+-_)");
+        }
+    }
+
+    private static NodeDetails withVersion(String version) {
+        return NodeFields.details("10.0.0.7", 5000, List.of(), Map.of(), version);
     }
 
     @Test
@@ -173,7 +196,7 @@ class NodeFieldsTest {
     }
 
     private static NodeDetails details(int port, List<String> capabilities, Map<String, String> metadata) {
-        return NodeFields.details("10.0.0.7", port, capabilities, metadata);
+        return NodeFields.details("10.0.0.7", port, capabilities, metadata, "");
     }
 
     private static Map<String, String> metadata(Map<String, String> metadata) {

@@ -34,9 +34,9 @@ class RegistryFuzzTest {
             }
         }
         try {
-            NodeDetails details = NodeFields.details(host, port, capabilities, metadata);
+            NodeDetails details = NodeFields.details(host, port, capabilities, metadata, "");
             assertThat(details).isEqualTo(new NodeDetails(details.host(), port, capabilities, metadata));
-            assertThat(NodeFields.details(details.host(), port, capabilities, metadata))
+            assertThat(NodeFields.details(details.host(), port, capabilities, metadata, ""))
                     .isEqualTo(details);
             assertThat(details.metadataBytes()).isLessThanOrEqualTo(NodeFields.MAX_METADATA_BYTES);
             assertThat(port).isBetween(1, 65_535);

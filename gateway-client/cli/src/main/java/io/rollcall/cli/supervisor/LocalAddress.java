@@ -1,0 +1,63 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.net.Host;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the host of a supervised server whose {@code --address} has none. */
+public final class LocalAddress {
+    private LocalAddress() {}
+
+    /**
+     * Returns a member's previous IP address if this machine has it, which needs neither the gateway nor DNS (S1).
+     * Otherwise, returns the local address of the route to the gateway. Waits for either without a time limit.
+     *
+     * @param volume null for a service, which needs only a route and starts even if the gateway is down
+     * @throws GatewayException if the gateway refuses the node
+     */
+    public static String await(GatewayClient client, @Nullable Volume volume, Duration retryDelay, Consumer<String> log)
+            throws IOException, InterruptedException {
+        String previous =
+                volume != null && volume.epochFile().epoch().isPresent() ? volume.read(Volume.Entry.HOST) : "";
+        String waiting = previous.isEmpty()
+                ? "waiting for the gateway, because --address has no host: "
+                : "waiting for this machine to have the volume's address " + previous
+                        + ", or for a host in --address: ";
+        while (!isLocal(previous)) {
+            try {
+                if (volume != null) {
+                    client.stats(); // Until the gateway responds, the route may change, as when a VPN starts.
+                }
+                if (isLocal(previous)) {
+                    break; // The network came up during the call.
+                }
+                String host = client.localAddress();
+                // A gateway on this machine responds even while the network is down, which must not move a member.
+                if (previous.isEmpty() || !Host.isLoopback(host)) {
+                    log.accept("using the address " + host + (previous.isEmpty() ? "" : " instead of " + previous));
+                    return host;
+                }
+                log.accept(waiting + "the route to the gateway has only a loopback address");
+            } catch (GatewayException e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                log.accept(waiting + e.getMessage());
+            }
+            Thread.sleep(retryDelay.toMillis());
+        }
+        log.accept("using the volume's address " + previous);
+        return previous;
+    }
+
+    private static boolean isLocal(String host) throws IOException {
+        return Host.isLoopback(host)
+                || (Host.isIpAddress(host) && NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null);
+    }
+}
