@@ -68,7 +68,7 @@ class SessionListener:
         """Called when another process has registered as this node. This process must stop acting as the node."""
 
     def removed(self) -> None:
-        """Called when an operator has removed or revoked the node."""
+        """Called when an operator has evicted or revoked the node."""
 
     def epoch_ended(self) -> None:
         """Called when the cluster that this node is a member of is no longer the namespace's cluster (B5, B7).

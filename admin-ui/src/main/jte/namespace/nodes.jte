@@ -52,9 +52,9 @@
     @if(model.mayEvict())
     <form class="selection" id="selection" action="/namespaces/${summary.name()}/evict-nodes">
         <strong class="num" id="selected"></strong>
-        <p><button class="button" id="evict" type="submit">Evict…</button> <span class="small">Stops the member, which keeps its key.</span></p>
-        @if(model.mayRevoke())<p><button class="button" id="revoke" type="submit" formaction="/namespaces/${summary.name()}/revoke-nodes">Revoke…</button> <span class="small">Locks out the node, which leaves its cluster.</span></p>@endif
-        @if(model.mayRemove())<p><button class="button" id="remove" type="submit" formaction="/namespaces/${summary.name()}/remove-nodes">Remove…</button> <span class="small">${model.isManaged() ? "Deletes a stopped node's key, and frees its ID." : "Drops a failed node from the list."}</span></p>@endif
+        <p><button class="button" id="evict" type="submit">Evict…</button> <span class="small">Stops the node.</span></p>
+        @if(model.mayRevoke())<p><button class="button" id="revoke" type="submit" formaction="/namespaces/${summary.name()}/revoke-nodes">Revoke…</button> <span class="small">Stops it and locks it out.</span></p>@endif
+        @if(model.mayRemove())<p><button class="button" id="remove" type="submit" formaction="/namespaces/${summary.name()}/remove-nodes">Remove…</button> <span class="small">${model.isManaged() ? "Frees a stopped node's ID." : "Drops a failed node."}</span></p>@endif
     </form>
     @endif
     @if(selection.pages() > 1)

@@ -1,6 +1,8 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.text.PastedSecrets;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -41,6 +43,9 @@ abstract class AdminCommand implements Callable<Integer> {
     /** Reads the credentials on each call, because they may be replaced while a command runs. */
     final AdminClient client() {
         boolean isNamed = admin != null && !admin.toString().isEmpty();
+        if (isNamed && !new File(String.valueOf(admin)).exists()) {
+            throw new AdminException(ExitCode.CREDENTIALS, "--admin or ROLLCALL_ADMIN: " + PastedSecrets.NO_SUCH_FILE);
+        }
         AdminFile file = AdminFile.readFirst(isNamed ? List.of(admin) : AdminFile.defaultPaths(System.getenv()));
         if (client == null || !client.file().equals(file)) {
             client = connect(file);

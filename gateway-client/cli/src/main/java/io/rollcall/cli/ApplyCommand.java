@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "apply",
         description = {
             "Creates or updates the namespaces that a file declares.",
-            "A namespace has either 'managed: true' or its own CA and token issuer. Its kind never changes.",
+            "A namespace has either 'managed: true' or an external CA and token issuer. Its kind never changes.",
             "Omitted settings keep their values, and no namespace is deleted. If a namespace is refused, the others are still applied, and the command fails."
         },
         footer = "  rollcall namespace apply -f namespaces.yaml --dry-run")

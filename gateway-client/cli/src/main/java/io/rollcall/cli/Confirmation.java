@@ -29,7 +29,7 @@ final class Confirmation {
         if (terminal == null) {
             consequences.forEach(sentence -> output.warn(sentence, Map.of()));
             if (!isConfirmed) {
-                throw notConfirmed("pass --yes to confirm the change without a terminal");
+                throw notConfirmed("the input or output is not a terminal, so pass --yes to confirm the change");
             }
             return;
         }

@@ -54,7 +54,9 @@ abstract class EitherPortCommand extends AdminCommand {
         // An option that is silently ignored could direct the command to another gateway than the user intends.
         if (namespace().isPresent()) {
             nodePortOption().ifPresent(option -> {
-                throw new IllegalArgumentException("give either NAMESPACE, which uses admin.json, or " + option);
+                throw new IllegalArgumentException(
+                        option
+                                + " applies only to the node port, but with NAMESPACE the command uses admin.json; omit one of the two");
             });
             run(client());
         } else if (isGiven("--admin")) {

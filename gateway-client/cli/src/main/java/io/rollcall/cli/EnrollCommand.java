@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             "Creates a key in the directory, and stores the certificate and the token next to it. The Java and Python"
                     + " clients and the other commands renew an enrolled directory automatically. For any other"
                     + " program, run this command with --keep. Without a join token, the command renews the directory.",
-            "An enrolled directory uses the token only if the gateway has forgotten its key, or the key has expired. It"
+            "An enrolled directory uses the token only if its node was removed, or its key has expired. It"
                     + " keeps its id. While the gateways are down, unexpired credentials are reported as unverified."
         },
         footer = {

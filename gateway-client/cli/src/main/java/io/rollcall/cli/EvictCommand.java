@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         name = "evict",
         customSynopsis = "rollcall node evict [OPTIONS] [NAMESPACE] NODE...",
         description = {
-            "Ends the sessions of nodes, so that members leave their cluster.",
+            "Ends the sessions of nodes, which stops running members.",
             "An evicted node keeps its credentials, and registers again when it is restarted. With --credentials, an"
                     + " operator can evict any node, and a node only itself."
         },
@@ -59,6 +59,9 @@ final class EvictCommand extends EitherPortCommand {
 
     @Override
     void run(AdminClient api) {
+        if (arguments.size() == 1) {
+            throw new IllegalArgumentException("missing NODE; give the IDs of the nodes after the namespace");
+        }
         change.send(api, output, path("evict-nodes"), arguments.subList(1, arguments.size()), "evicted");
     }
 
@@ -120,7 +123,7 @@ final class EvictCommand extends EitherPortCommand {
                         view.leaderNode().equals(Optional.of(node)),
                         node.metadata().containsKey(SupervisorStatus.ROLE_KEY)))
                 .toList();
-        return Stream.concat(Consequences.ofStopping(running).stream(), Consequences.OF_EVICTION.stream())
+        return Stream.concat(Consequences.ofStopping(running).stream(), Stream.of(Consequences.OF_EVICTION))
                 .toList();
     }
 

@@ -73,7 +73,7 @@ final class JoinTokenCommand {
 
         @Option(
                 names = "--ephemeral",
-                description = "Forgets each node once it is gone and its certificate has expired, and then reuses its"
+                description = "Removes each node once it is gone and its certificate has expired, and then reuses its"
                         + " id. Not for members with disks.")
         private boolean ephemeral;
 

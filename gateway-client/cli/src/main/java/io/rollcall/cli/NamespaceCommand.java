@@ -32,8 +32,9 @@ final class NamespaceCommand {
     @Command(
             name = "create",
             description = {
-                "Creates a namespace with its own CA, a 5s heartbeat-interval and a 30s node-timeout.",
-                "If you set only one of these two, the other follows. If the namespace exists and has the given settings, the command changes nothing."
+                "Creates a managed namespace, whose credentials the gateway issues.",
+                "Unless the gateway sets them, heartbeat-interval is 5s and node-timeout 30s. If only one of the two is set, the other follows.",
+                "If the namespace exists and has the given settings, the command changes nothing."
             },
             footer = {
                 "  rollcall namespace create alpha",

@@ -43,7 +43,7 @@ final class NodeCommand {
     @Command(
             name = "remove",
             description = {
-                "Deletes the keys of stopped nodes, and frees their IDs, even revoked ones.",
+                "Deletes the credentials of stopped nodes, and frees their IDs, even revoked ones.",
                 "Refuses a node that holds a lease, so stop or revoke it first. The machine of a member with a disk could return with its old data, so revoke such a member instead.",
                 "A failed node with an external CA is only dropped from the list."
             },
@@ -59,7 +59,8 @@ final class NodeCommand {
     @Command(
             name = "revoke",
             description = {
-                "Locks out nodes. A running member leaves its cluster.",
+                "Locks out nodes, which stops running members.",
+                "To retire a member, also delete it from the cluster's own membership, or it can still count toward the quorum.",
                 "An enrolled node's id stays blocked until you run 'rollcall node remove'.",
                 "With an external CA, only the certificates that the node is using at this gateway are blocked."
             },

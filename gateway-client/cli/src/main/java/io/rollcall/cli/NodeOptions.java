@@ -20,7 +20,7 @@ final class NodeOptions {
             paramLabel = "[HOST]:PORT",
             required = true,
             description = "Where others reach the node, such as :5000, 10.0.0.7:5000 or [fd00::7]:5000. Default host:"
-                    + " the local address of the route to the gateway.")
+                    + " the IP address from which this machine reaches Rollcall.")
     private String address = "";
 
     @Option(names = "--capability", paramLabel = "NAME", split = ",", description = "Capabilities of the node.")

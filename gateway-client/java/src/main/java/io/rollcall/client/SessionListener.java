@@ -48,7 +48,7 @@ public interface SessionListener {
      */
     default void replaced() {}
 
-    /** Called when the node has been removed or revoked. The session has ended and does not register again. */
+    /** Called when the node has been evicted or revoked. The session has ended and does not register again. */
     default void removed() {}
 
     /**
@@ -78,7 +78,7 @@ public interface SessionListener {
 
             @Override
             public void removed() {
-                leave.accept("the node has been removed from its namespace");
+                leave.accept("the node has been evicted or revoked");
             }
         };
     }

@@ -13,7 +13,7 @@ public enum SessionState {
     REJOINING,
     /** A later registration of the same node replaced this session. This state is terminal. */
     REPLACED,
-    /** The node was removed from the namespace, or was revoked. This state is terminal. */
+    /** The node was evicted or revoked. This state is terminal. */
     REMOVED,
     /**
      * The node is a member of a cluster whose epoch has ended, usually because an operator reset the namespace. This

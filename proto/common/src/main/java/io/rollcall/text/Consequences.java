@@ -9,9 +9,8 @@ import java.util.stream.Stream;
 /** The sentences with which both the console and the command line describe a destructive action before they take it. */
 public final class Consequences {
 
-    public static final List<String> OF_EVICTION = List.of(
-            "A running member leaves its cluster, and other nodes no longer see it. A member that cannot reach the gateway keeps running.",
-            "The node keeps its credentials, so it can register again. To prevent that, revoke it instead.");
+    public static final String OF_EVICTION =
+            "An evicted node is no longer listed, but keeps its credentials and can register again. To prevent that, revoke it instead.";
 
     public static final List<String> OF_CLEARING_THE_LEADER = List.of(
             "The next leader report is accepted with any term or without one, even if it is outdated.",
@@ -33,10 +32,14 @@ public final class Consequences {
 
     private Consequences() {}
 
-    /** Describes what stops when these nodes leave their cluster. */
+    /** Describes what stops when the sessions of these nodes end. */
     public static List<String> ofStopping(List<RunningNode> nodes) {
         return Stream.of(
-                        naming(nodes, node -> true, "Running: %s. Check that the other members keep a majority."),
+                        naming(
+                                nodes,
+                                node -> true,
+                                "This stops %s. A stopped member can still count toward the quorum, so check that the others keep a majority."
+                                        + " A member that cannot reach the gateway keeps running."),
                         naming(
                                 nodes,
                                 RunningNode::isLeader,
@@ -44,7 +47,7 @@ public final class Consequences {
                         naming(
                                 nodes,
                                 RunningNode::isSupervised,
-                                "When it leaves its cluster, 'rollcall run' stops the server of %s, and keeps the data."))
+                                "'rollcall run' stops the server of %s, and keeps the data."))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -68,7 +71,7 @@ public final class Consequences {
                 "The leader and term are cleared. This cannot be undone."));
         if (running > 0) {
             sentences.add((running == 1 ? "1 node is" : running + " nodes are")
-                    + " running. Members leave their cluster, and other nodes register again.");
+                    + " running. Members stop, and other nodes register again.");
             sentences.add("Each member that runs under 'rollcall run' stops its server, and keeps its data.");
         }
         return sentences;

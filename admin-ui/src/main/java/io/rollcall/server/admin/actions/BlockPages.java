@@ -55,7 +55,7 @@ public record BlockPages(ActionPage page) {
                                 "A node that uses the certificate leaves its cluster, and must be restarted to return.",
                                 "The block does not cover renewed certificates. If the private key was stolen, make sure"
                                         + " that the CA issues no more certificates for that key.",
-                                "A blocked node stays listed until its lease expires, unless you also remove it.",
+                                "A blocked node stays listed until its lease expires, unless you also evict it.",
                                 "You can unblock the certificate on the Security page.",
                                 "In a managed namespace, revoke the identity on the namespace's Nodes tab instead."),
                         "Block certificate",

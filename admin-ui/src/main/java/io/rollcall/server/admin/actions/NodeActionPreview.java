@@ -19,6 +19,10 @@ import java.util.stream.Collectors;
 /** Describes what a {@link NodeAction} would do to a selection, for its confirmation page and for the API's dry run. */
 final class NodeActionPreview {
 
+    private static final String MAY_RETURN_AFTER_REVOCATION =
+            "The machine of %s can still rejoin the cluster if it starts while the gateway is unreachable. To retire a"
+                    + " member, also disable its service, and delete it from the cluster's own membership, as with 'etcdctl member remove'.";
+
     private final NodeAction action;
     private final NamespaceSummary namespace;
     private final List<NodeRow> rows;
@@ -51,9 +55,9 @@ final class NodeActionPreview {
                 .filter(NodeRow::holdsLease)
                 .map(NodeActionPreview::running)
                 .toList()));
-        describe(row -> !row.holdsLease() && rows.size() > 1, "Without a lease: %s.");
+        describe(row -> !row.holdsLease() && rows.size() > 1, "There is no running session for %s.");
         switch (action) {
-            case EVICT -> consequences.addAll(Consequences.OF_EVICTION);
+            case EVICT -> consequences.add(Consequences.OF_EVICTION);
             case REVOKE -> describeRevocation(usableTokens);
             case REMOVE -> describeRemoval(usableTokens);
         }
@@ -70,11 +74,11 @@ final class NodeActionPreview {
     }
 
     private void describeRevocation(List<String> usableTokens) {
-        consequences.add(
-                "A running member is disconnected from all gateways within five seconds, and leaves its cluster.");
+        consequences.add("Open connections to all gateways are closed within five seconds.");
+        describe(this::mayHaveDisk, MAY_RETURN_AFTER_REVOCATION);
         consequences.add(
                 isManaged
-                        ? "Each key stops working. The node stays listed, and its ID is blocked until you remove it."
+                        ? "The credentials stop working. The node stays listed, and its ID is blocked until you remove it."
                         : "The certificates with which it is connected to this gateway are blocked until you unblock them"
                                 + " on the console's Security page. Other certificates still work, so also revoke the node at its CA.");
         usableTokens.forEach(id -> consequences.add("Join token " + id
@@ -83,18 +87,17 @@ final class NodeActionPreview {
 
     private void describeRemoval(List<String> usableTokens) {
         describe(
-                this::mayHaveDisk,
-                "The members of this cluster have disks. If the machine of %s returns, it can rejoin the cluster with"
+                row -> mayHaveDisk(row) && !row.isRevoked(),
+                "The members of this cluster keep persistent data. If the machine of %s returns, it can rejoin the cluster with"
                         + " its old data. Unless that disk is destroyed, revoke the node "
-                        + (isManaged
-                                ? "instead, which also keeps its ID from going to another machine."
-                                : "at its CA instead."));
+                        + (isManaged ? "instead. A removed node can no longer be revoked." : "at its CA instead."));
         consequences.add(
                 isManaged
-                        ? "Each key stops working, so the machine must enroll again to reach the gateway. Its ID becomes free for"
+                        ? "The credentials stop working, so the machine must enroll again to reach the gateway. Its ID becomes free for"
                                 + " another machine, while peers still accept the old certificate until it expires."
                         : "The node is no longer listed, but can register again. To prevent that, revoke it at its CA.");
-        describe(NodeRow::isRevoked, "This lifts the revocation of %s.");
+        describe(row -> mayHaveDisk(row) && row.isRevoked(), MAY_RETURN_AFTER_REVOCATION);
+        describe(NodeRow::isRevoked, "This unblocks the ID of %s.");
         describe(
                 row -> row.hasEnrollment(it -> it.identity().pod() != null),
                 "A pod can enroll again with its service account token: %s.");
@@ -106,7 +109,6 @@ final class NodeActionPreview {
     private boolean mayHaveDisk(NodeRow row) {
         return namespace.hasDisks()
                 && row.identity().nodeId().isPresent()
-                && !row.isRevoked()
                 && !row.hasEnrollment(it -> it.identity().ephemeral())
                 && row.registration()
                         .map(node -> node.readiness().leaderEligible())

@@ -24,6 +24,7 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -81,8 +82,8 @@ public record NodeApi(NodeActions actions) {
         json.put("port", node.details().port());
         json.put("capabilities", node.details().capabilities());
         json.put("status", node.state().wireName());
-        json.put("last_seen", node.lastSeen());
-        json.put("joined_at", node.entry().joinedAt());
+        json.put("last_seen", rounded(node.lastSeen()));
+        json.put("joined_at", rounded(node.entry().joinedAt()));
         json.put("epoch", node.entry().epoch());
         json.put("metadata", new TreeMap<>(node.details().metadata()));
         json.put("client_version", node.details().clientVersion());
@@ -94,6 +95,11 @@ public record NodeApi(NodeActions actions) {
         json.put("joining", node.readiness().joining());
         json.put("leader_eligible", node.readiness().leaderEligible());
         json.put("waiting", node.readiness().waiting().map(NodeApi::waiting));
+    }
+
+    /** Clients of the node port round times to milliseconds too. */
+    private static Instant rounded(Instant time) {
+        return time.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS);
     }
 
     private static void addDetails(JsonObject json, NodeReport report) {

@@ -109,7 +109,7 @@ public record Diagnoses(
         if (refusal.cause() == Reason.KEY_NOT_ENROLLED) {
             summary = identity(caller).isPresent()
                     ? "a client used a key that this node has replaced by enrolling again"
-                    : "the node's key is no longer enrolled, because the node was forgotten";
+                    : "the node's key is no longer enrolled, because the node was removed";
         }
         Problem problem = problem(summary, remedy(caller, refusal.cause()), refusal);
         return new Diagnosis(view(refusal.stage()), Optional.of(problem));

@@ -54,7 +54,7 @@ public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instan
             IdentityName name = enrolled.get();
             return new JoinStep("Enrolled as " + name.kind().label() + " " + name.name(), true, Optional.empty());
         }
-        String lost = token.lastEnrolled() + " has since been forgotten, or has enrolled with another join token";
+        String lost = token.lastEnrolled() + " has since been removed, or has enrolled with another join token";
         return new JoinStep("Enrolled", false, token.uses() == 0 ? Optional.empty() : problem(lost));
     }
 

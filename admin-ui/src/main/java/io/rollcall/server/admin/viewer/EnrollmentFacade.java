@@ -426,7 +426,7 @@ public final class EnrollmentFacade {
                     .namespaces()
                     .findLatest(namespace)
                     .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it has"
-                            + " its own CA, that CA issues and revokes its credentials")));
+                            + " an external CA, that CA issues and revokes its credentials")));
         } catch (ChangeRefusedException e) {
             throw refusal(e);
         }

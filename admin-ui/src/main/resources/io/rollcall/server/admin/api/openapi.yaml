@@ -372,7 +372,7 @@ paths:
       tags: [nodes]
       summary: End the sessions of nodes
       description: >-
-        A running member leaves its cluster. It keeps its credentials, and can register again if it is restarted. A node
+        A running member stops. It keeps its credentials, and can register again if it is restarted. A node
         that is not registered gets status 404. Requires an operator of the namespace.
       requestBody:
         required: true
@@ -411,7 +411,7 @@ paths:
       tags: [nodes]
       summary: Lock out nodes
       description: >-
-        Closes each node's connections within five seconds, so that a running member leaves its cluster. An enrolled
+        Closes each node's connections within five seconds, so that a running member stops. An enrolled
         node's id stays blocked until it is removed. With an external CA, only the certificates with which the node is
         connected to this gateway are blocked, and a node without a connection gets status 409. Requires an
         administrator of the namespace.

@@ -27,8 +27,7 @@ public final class LocalAddress {
                 volume != null && volume.epochFile().epoch().isPresent() ? volume.read(Volume.Entry.HOST) : "";
         String waiting = previous.isEmpty()
                 ? "waiting for the gateway, because --address has no host: "
-                : "waiting for this machine to have the volume's address " + previous
-                        + ", or for a host in --address: ";
+                : "waiting for this machine to have the saved address " + previous + ", or for a host in --address: ";
         while (!isLocal(previous)) {
             try {
                 if (volume != null) {
@@ -52,7 +51,7 @@ public final class LocalAddress {
             }
             Thread.sleep(retryDelay.toMillis());
         }
-        log.accept("using the volume's address " + previous);
+        log.accept("using the saved address " + previous);
         return previous;
     }
 

@@ -153,8 +153,7 @@ final class Membership implements Closeable {
             case EPOCH_ENDED ->
                 throw new IOException("epoch " + start.epoch() + " has ended, because the namespace was reset");
             case REPLACED -> throw new IOException("another process has registered as node " + member.nodeId());
-            case REMOVED ->
-                throw new IOException("node " + member.nodeId() + " was removed from the namespace, or was revoked");
+            case REMOVED -> throw new IOException("node " + member.nodeId() + " was evicted or revoked");
             default -> requireConfigured();
         }
         requireAlive();

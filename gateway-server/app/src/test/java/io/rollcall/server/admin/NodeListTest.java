@@ -88,14 +88,14 @@ class NodeListTest extends GatewayConsoleTest {
     @Test
     void aSelection_isRevokedAndRemoved_withOneAuditRecordPerNode() throws IOException {
         assertThat(admin.get("/namespaces/alpha/revoke-nodes?node=1&node=2").body())
-                .contains("Running: node/1 (host-1).", "Without a lease: node/2 (host-2).", "leaves its cluster");
+                .contains("This stops node/1 (host-1).", "no running session for node/2 (host-2).", "quorum");
         assertThat(post("alpha/revoke", "1")).startsWith("200").contains(token.id());
         assertThat(post("alpha/revoke", "1", "2", "node/2")).startsWith("200").containsOnlyOnce("\"node/2\"");
         assertThat(listed("?state=revoked")).containsExactly("node/1", "node/2");
         assertThat(listed("?state=active")).containsExactly("node/9");
 
         assertThat(admin.get("/namespaces/alpha/remove-nodes?node=2&node=3").body())
-                .contains("lifts the revocation of node/2 (host-2).", "Its ID becomes free");
+                .contains("unblocks the ID of node/2 (host-2).", "Its ID becomes free");
         assertThat(post("alpha/evict", "9")).startsWith("200");
         assertThat(post("alpha/remove", "2", "3", "reader/prom")).startsWith("200");
         assertThat(listed("")).containsExactly("node/1");

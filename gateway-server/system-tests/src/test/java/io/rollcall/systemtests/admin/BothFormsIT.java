@@ -131,9 +131,9 @@ class BothFormsIT {
 
     @Test
     void anOptionOfTheOtherForm_isRefused() {
-        assertThat(cluster.asOperator("node list " + cluster.name).err()).contains("give either NAMESPACE");
+        assertThat(cluster.asOperator("node list " + cluster.name).err()).contains("applies only to the node port");
         assertThat(cluster.asOperator("node evict " + cluster.name + " 1").err())
-                .contains("give either NAMESPACE");
+                .contains("applies only to the node port");
         assertThat(cluster.asOperator("node list --state revoked").err()).contains("require NAMESPACE");
         assertThat(cluster.asOperator("node evict 1 --reason test").err()).contains("--reason requires NAMESPACE");
         assertThat(cluster.asAdministrator("node evict 1").err()).contains("--admin requires");
@@ -175,7 +175,7 @@ class BothFormsIT {
         return operator;
     }
 
-    /** The node port rounds its times, and the uptime advances between two calls. */
+    /** These times can differ slightly between two calls. */
     private static void compareAndRemoveTimes(ObjectNode admin, ObjectNode operator) {
         for (String field : List.of("last_seen", "joined_at")) {
             if (admin.has(field)) {

@@ -79,7 +79,7 @@ class DestructiveCommandsIT {
 
     @Test
     @Order(Integer.MAX_VALUE) // No operator can enroll after the gateway's clock has advanced.
-    void remove_refusesANodeWithALease_andWarnsAboutItsDisk_unlessItIsRevoked() throws Exception {
+    void remove_refusesANodeWithALease_andWarnsAboutItsDisk() throws Exception {
         String disk = "rejoin the cluster with its old data";
         assertThat(cluster.asAdministrator("node remove NAMESPACE 4").err())
                 .contains("--yes")
@@ -96,8 +96,10 @@ class DestructiveCommandsIT {
                     "Stop it or revoke it first");
             EXTENSION.gateway().elapse(Duration.ofSeconds(status.endsWith("active") ? 360 : 1));
         }
-        confirmed("node revoke NAMESPACE 1");
-        assertThat(confirmed("node remove NAMESPACE 1 operator/ana")).doesNotContain(disk);
+        assertThat(confirmed("node revoke NAMESPACE 1")).contains("of node/1 can still rejoin", "own membership");
+        assertThat(confirmed("node remove NAMESPACE 1 operator/ana"))
+                .contains("of node/1 can still rejoin")
+                .doesNotContain(disk);
         confirmed("node evict NAMESPACE 2");
         EXTENSION.gateway().elapse(Duration.ofMinutes(5));
         cluster.awaitStatus("1 failed");

@@ -155,7 +155,7 @@ class AdviceIT {
             refuse(current.connect(gateway), 7);
             awaitPage(admin, page, "an administrator has revoked the key");
             refuse(old.connect(gateway), 7);
-            awaitPage(admin, page, "the node was forgotten");
+            awaitPage(admin, page, "the node was removed");
 
             EnrollmentClient.Reply expired =
                     new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));

@@ -190,7 +190,7 @@ class EphemeralIT {
         assertThat(api().ok("GET /audit?namespace=" + namespace).toString())
                 .contains(
                         "node 1 (leaving) enrolled",
-                        "node 1 (leaving) was forgotten automatically",
+                        "node 1 (leaving) was removed automatically",
                         "node 2 (staying) registered",
                         "node 1 was deregistered");
     }

@@ -201,7 +201,7 @@ class RatisIT extends FrameworkScenarios {
         formGroup(3);
 
         operator.remove(3);
-        assertStops(3, "node 3 was removed from the namespace");
+        assertStops(3, "node 3 was evicted or revoked");
         assertAllReplicate();
         assertThat(peerIds(1)).hasSize(3);
 

@@ -71,7 +71,7 @@ class RemoteNodeIT {
             }
             second.cutOff(true);
             try (ChildProcess member = run(second, gateway, volume, target)) {
-                member.awaitText("waiting for this machine to have the volume's address " + first.address());
+                member.awaitText("waiting for this machine to have the saved address " + first.address());
                 second.cutOff(false);
                 member.awaitText("serving at " + second.address());
                 assertThat(member.terminate()).isZero();

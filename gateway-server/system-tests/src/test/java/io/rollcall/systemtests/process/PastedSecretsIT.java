@@ -7,6 +7,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.app.command.Main;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -155,6 +156,15 @@ class PastedSecretsIT {
                 io.rollcall.cli.Main.run(writer, writer, command, credentials, option + "=" + secret);
                 assertThat(output.toString()).contains("'" + option + "'").doesNotContain(MARK);
             }
+        }
+    }
+
+    @Test
+    void theContentOfAdminJson_inPlaceOfItsPath_isNotShown() {
+        for (String secret : List.of(MARK, "{\"token\": \"" + MARK.repeat(100) + "\"}")) {
+            assertThat(AdminCli.run("status alpha", "--admin", secret).err())
+                    .contains("--admin or ROLLCALL_ADMIN")
+                    .doesNotContain(MARK);
         }
     }
 

@@ -201,7 +201,7 @@ class RunCommandIT {
 
         member(1, "--address=127.0.0.9:7001").awaitLog("starting node").stop();
         member(1, "--address=:7001", down)
-                .awaitLog("using the volume's address 127.0.0.9")
+                .awaitLog("using the saved address 127.0.0.9")
                 .stop();
 
         for (String elsewhere : List.of("203.0.113.77", "2001:db8::77", "db.example.org")) {

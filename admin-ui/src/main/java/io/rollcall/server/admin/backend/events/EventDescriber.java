@@ -173,7 +173,7 @@ final class EventDescriber {
                                         ? "with join token " + text("join_token")
                                         : "as pod " + text("pod"));
             case IDENTITY_FORGOTTEN ->
-                callerName("an identity") + (isRefused ? " could not be forgotten" : " was forgotten automatically");
+                callerName("an identity") + (isRefused ? " could not be removed" : " was removed automatically");
             case NACK -> callerName("an xDS client") + " rejected the " + text("resources") + " that it received";
             case SIGN_IN ->
                 isRefused

@@ -49,7 +49,7 @@ public record HandshakeFailure(
         CERTIFICATE_BLOCKED(true),
         /** An administrator has revoked the enrolled identity. */
         KEY_REVOKED(true),
-        /** The identity was forgotten, or has enrolled another key. */
+        /** The identity was removed, or has enrolled another key. */
         KEY_NOT_ENROLLED(true),
         /** The certificate violates a CA's path length, name or key usage constraint (RFC 5280 §6.1). */
         CERTIFICATE_CONSTRAINT(true),

@@ -135,7 +135,7 @@ public final class ClientTrustManager extends ChainTrustManager {
             throw keys.isRevoked(id.caller(), chain[0].getPublicKey())
                     ? new CertificateRefusedException(Reason.KEY_REVOKED, "an administrator has revoked the key")
                     : new CertificateRefusedException(
-                            Reason.KEY_NOT_ENROLLED, "the identity was forgotten, or has enrolled another key");
+                            Reason.KEY_NOT_ENROLLED, "the identity was removed, or has enrolled another key");
         }
         cache.put(chainHash, validation);
         return validation;

@@ -232,7 +232,7 @@ public final class Setting<T> {
                     "100ms",
                     Durations.format(LeaseTiming.MAX_TIMEOUT),
                     "Time without a heartbeat after which a node fails. Must exceed heartbeat-interval. If not set,"
-                            + " a new managed namespace gets six intervals, but at least 30s.")
+                            + " a new managed namespace gets six times heartbeat-interval, but at least 30s.")
             .clusterWide();
     /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
     public static final Setting<Optional<Duration>> SUSPECT_AFTER = new Setting<Optional<Duration>>(

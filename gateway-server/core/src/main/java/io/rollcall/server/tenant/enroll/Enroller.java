@@ -141,7 +141,7 @@ public final class Enroller {
         if (identity.isEmpty()) {
             requireCurrentState();
             throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": another key has replaced"
-                    + " it, the identity was forgotten, or the namespace was deleted; unless it was replaced,"
+                    + " it, the identity was removed, or the namespace was deleted; unless it was replaced,"
                     + " enroll the directory again with a new join token");
         }
         attempt.concerns(claimed);

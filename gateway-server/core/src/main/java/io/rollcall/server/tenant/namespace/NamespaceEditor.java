@@ -187,8 +187,9 @@ public final class NamespaceEditor {
         }
         ManagedNamespace issued = requireEditable(previous).issued();
         if (issued == null) {
-            throw new ChangeRefusedException("the namespace " + previous.name() + " has its own CA, and cannot become"
-                    + " a managed namespace; define it with its trust-bundle, or choose another name");
+            throw new ChangeRefusedException(
+                    "the namespace " + previous.name() + " has an external CA, and cannot become"
+                            + " a managed namespace; define it with its trust-bundle, or choose another name");
         }
         return previous.with(merge(previous, definition.settings()))
                 .with(issued.withSettings(issued.settings().with(definition), clock.instant()));
