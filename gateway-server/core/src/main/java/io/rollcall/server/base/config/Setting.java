@@ -435,7 +435,7 @@ public final class Setting<T> {
             ReloadMode.AT_START,
             "",
             (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.origin(text)),
-            "URL of a proxied console, as https://HOST[:PORT].",
+            "External HTTPS URL of a console behind a proxy, without a path.",
             "URL");
 
     /** If the value is empty, the gateway generates a one-time password. */

@@ -83,7 +83,7 @@ final class Container {
         variables.put("PATH", "/opt/rollcall/bin:/usr/bin:/bin");
         variables.put("JAVA_HOME", System.getProperty("java.home"));
         variables.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:MaxRAM=" + memory);
-        for (JsonNode variable : spec.get("env")) {
+        for (JsonNode variable : spec.path("env")) {
             variables.put(variable.get("name").asText(), value(variable, api));
         }
         return variables;

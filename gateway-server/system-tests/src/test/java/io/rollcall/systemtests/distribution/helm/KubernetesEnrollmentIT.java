@@ -107,7 +107,7 @@ class KubernetesEnrollmentIT {
         variables += "export ROLLCALL_ADMIN=keys/admin.json IMAGE=image JOIN_TOKEN=" + joinToken + "\n";
 
         String output = run(block(WORKLOAD, 1).replace("| kubectl", "| sed 's/replicas: 3/replicas: 1/' | kubectl"));
-        assertThat(output).contains("node/1").doesNotContain("Warning");
+        assertThat(output).containsPattern("\n1 +raft-0 ").doesNotContain("Warning");
         awaitRegistration(kubelet.pod("raft-0"));
         return kubelet.pod("raft-0");
     }
