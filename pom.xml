@@ -159,7 +159,7 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-gateway-client</artifactId>
+        <artifactId>rollcall-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -913,6 +913,7 @@
             <configuration>
               <skip>${unpublished}</skip>
               <doclint>all,-missing</doclint>
+              <excludePackageNames>io.rollcall.client.internal.*</excludePackageNames>
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Keep the builder's locale out of the generated pages. -->

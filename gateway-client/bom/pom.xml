@@ -47,7 +47,7 @@
     <dependencies>
       <dependency>
         <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-gateway-client</artifactId>
+        <artifactId>rollcall-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,7 +25,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-gateway-client</artifactId>
+      <artifactId>rollcall-client</artifactId>
       <exclusions>
         <!-- The native libraries of the supported platforms are listed below. -->
         <exclusion>

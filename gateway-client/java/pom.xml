@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>rollcall-gateway-client</artifactId>
+  <artifactId>rollcall-client</artifactId>
   <name>Rollcall Java client</name>
   <description>Registers a node with a Rollcall gateway, discovers its peers and reports the leader.</description>
 

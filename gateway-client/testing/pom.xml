@@ -19,7 +19,7 @@
     <dependency>
       <!-- The application chooses between the plain client and the shaded one. -->
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-gateway-client</artifactId>
+      <artifactId>rollcall-client</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>

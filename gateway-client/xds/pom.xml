@@ -19,7 +19,7 @@
     <dependency>
       <!-- The jar contains this dependency. Because it is optional, users of the jar do not inherit it. -->
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-gateway-client</artifactId>
+      <artifactId>rollcall-client</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

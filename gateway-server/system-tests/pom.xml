@@ -77,7 +77,7 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-gateway-client</artifactId>
+      <artifactId>rollcall-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>

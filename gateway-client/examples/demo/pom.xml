@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-gateway-client</artifactId>
+      <artifactId>rollcall-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>

@@ -19,7 +19,7 @@
     <dependency>
       <!-- Only for this build, in which the shaded jar may still be empty. -->
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-gateway-client</artifactId>
+      <artifactId>rollcall-client</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -1,13 +1,13 @@
 package io.rollcall.cli;
 
 import io.rollcall.client.CredentialsException;
-import io.rollcall.client.Enrollment;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.EnrollmentOptions;
-import io.rollcall.client.EnrollmentResult;
-import io.rollcall.client.EnrollmentState;
-import io.rollcall.client.Renewal;
-import io.rollcall.client.RenewalListener;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentResult;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
+import io.rollcall.client.internal.enrollment.Renewal;
+import io.rollcall.client.internal.enrollment.RenewalListener;
 import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.rollcall.cli;
 
 import io.rollcall.cli.Diagnostics.Finding;
 import io.rollcall.client.CredentialsException;
-import io.rollcall.client.Enrollment;
-import io.rollcall.client.EnrollmentState;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -1,10 +1,10 @@
 package io.rollcall.cli;
 
-import io.rollcall.client.Enrollment;
-import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.LeaderReport;
+import io.rollcall.client.internal.session.LeaderReports;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -28,8 +29,8 @@ final class ReportLeaderCommand extends GatewayCommand {
     @Override
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
-            LeaderReport report =
-                    client.reportLeader(leader, term == null ? OptionalLong.empty() : OptionalLong.of(term));
+            LeaderReport report = LeaderReports.sendInListedSession(
+                    client, leader, term == null ? OptionalLong.empty() : OptionalLong.of(term));
             output.print(json(report), text(report));
             return report.accepted() ? ExitCode.OK : ExitCode.REFUSED;
         }

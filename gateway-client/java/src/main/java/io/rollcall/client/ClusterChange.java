@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.connection.Replies;
 import io.rollcall.v1.LeaderState;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -40,11 +41,11 @@ public sealed interface ClusterChange {
      */
     record Leader(OptionalInt nodeId, long term, Optional<Leadership.Conflict> conflict) {
 
-        static Leader of(LeaderState state) {
+        public static Leader of(LeaderState state) {
             return new Leader(
                     state.hasLeaderId() ? OptionalInt.of(state.getLeaderId()) : OptionalInt.empty(),
                     state.getTerm(),
-                    state.hasConflict() ? Optional.of(Leadership.conflict(state.getConflict())) : Optional.empty());
+                    state.hasConflict() ? Optional.of(Replies.conflict(state.getConflict())) : Optional.empty());
         }
     }
 
@@ -58,7 +59,7 @@ public sealed interface ClusterChange {
      */
     record BootstrapState(long epoch, OptionalInt nodeId, boolean confirmed) {
 
-        static BootstrapState of(io.rollcall.v1.BootstrapState state) {
+        public static BootstrapState of(io.rollcall.v1.BootstrapState state) {
             return new BootstrapState(
                     state.getEpoch(),
                     state.hasBootstrapNodeId() ? OptionalInt.of(state.getBootstrapNodeId()) : OptionalInt.empty(),

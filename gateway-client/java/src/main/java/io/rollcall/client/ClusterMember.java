@@ -1,5 +1,12 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.client.internal.concurrent.Waiter;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.client.internal.session.EpochRequester;
+import io.rollcall.client.internal.session.MemberReports;
+import io.rollcall.client.internal.session.SessionLoop;
+import io.rollcall.client.internal.session.StartFinder;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -217,7 +224,10 @@ public final class ClusterMember implements AutoCloseable {
             if (start.isEmpty()) {
                 return start;
             }
-            if (previous != null && !previous.isSameAttempt(start.get()) && stored == null && !hasBeenReady) {
+            if (previous != null
+                    && !StartFinder.isSameAttempt(previous, start.get())
+                    && stored == null
+                    && !hasBeenReady) {
                 reports.clearLeader(); // The report describes a cluster that has been discarded (B5).
             }
             if (stored == null) {

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.concurrent.SystemScheduler;
 import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 

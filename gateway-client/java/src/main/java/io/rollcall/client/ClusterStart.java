@@ -16,9 +16,4 @@ public record ClusterStart(long epoch, boolean bootstrap, boolean restart, List<
     public ClusterStart {
         members = List.copyOf(members);
     }
-
-    /** Returns whether both starts concern the same cluster. A voided grant can leave the epoch unchanged (B7). */
-    boolean isSameAttempt(ClusterStart other) {
-        return epoch == other.epoch && bootstrap == other.bootstrap;
-    }
 }

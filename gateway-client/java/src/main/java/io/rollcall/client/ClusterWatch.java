@@ -1,6 +1,14 @@
 package io.rollcall.client;
 
 import io.grpc.Status;
+import io.rollcall.client.internal.concurrent.Backoff;
+import io.rollcall.client.internal.concurrent.Callbacks;
+import io.rollcall.client.internal.concurrent.LongBackoff;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.client.internal.connection.GatewayState;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.client.internal.watch.ViewAssembler;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.WatchNodesResponse;
 import java.time.Duration;
@@ -98,25 +106,25 @@ public final class ClusterWatch implements AutoCloseable {
             Duration timeout = inOutage ? calls.deadline() : calls.firstAttemptTimeout();
             calls.stream(
                     GatewayServiceGrpc.getWatchNodesMethod(), assembler.begin(canResume), timeout, this::onMessage);
-            cause = GatewayException.from(Status.UNAVAILABLE.withDescription("the gateway closed the stream"));
+            cause = Failures.from(Status.UNAVAILABLE.withDescription("the gateway closed the stream"));
         } catch (ViewAssembler.GapException e) {
             log.warn("The watch stream is inconsistent ({}); requesting a new snapshot", e.getMessage());
             canResume = false;
-            cause = GatewayException.from(Status.DATA_LOSS.withDescription(e.getMessage()));
+            cause = Failures.from(Status.DATA_LOSS.withDescription(e.getMessage()));
         } catch (GatewayException e) {
             cause = e;
         } catch (Throwable e) { // The application's interceptors can throw anything.
             if (!isClosed) {
                 log.error("Unexpected error in the watch stream; retrying", e);
             }
-            cause = GatewayException.from(Status.INTERNAL.withCause(e));
+            cause = Failures.from(Status.INTERNAL.withCause(e));
         }
-        if (cause.hasCode(Status.Code.CANCELLED) && !stamps.equals(calls.credentialStamps())) {
+        if (Failures.hasCode(cause, Status.Code.CANCELLED) && !stamps.equals(calls.credentialStamps())) {
             // The client has moved to a connection with renewed credentials. That is not an outage.
             scheduler.schedule(Duration.ZERO, this::runStream);
         } else if (!isClosed) {
             reportOutage(cause);
-            if (cause.needsIntervention()) {
+            if (Failures.needsIntervention(cause)) {
                 longBackoff.schedule(LongBackoff.MAX_DELAY, cause, stamps, this::runStream);
             } else {
                 scheduler.schedule(backoff.next(cause, MAX_BACKOFF), this::runStream);
@@ -152,7 +160,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void reportOutage(GatewayException cause) {
-        if (!inOutage || (wasTransient && cause.needsIntervention())) {
+        if (!inOutage || (wasTransient && Failures.needsIntervention(cause))) {
             inOutage = true;
             wasTransient = cause.isTransient();
             log.info("The watch is disconnected from the gateway; retrying: {}", cause.getMessage());

@@ -10,11 +10,13 @@ public sealed class CredentialsException extends RuntimeException permits Enroll
 
     private static final long serialVersionUID = 1;
 
-    CredentialsException(String message) {
+    /** Creates an exception without a cause. */
+    public CredentialsException(String message) {
         super(message);
     }
 
-    CredentialsException(String message, @Nullable Throwable cause) {
+    /** Creates an exception for a failure to read or parse a file. */
+    public CredentialsException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,5 +1,9 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.client.internal.session.LeaderReports;
+import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.UpdateLeaderResponse;
 import java.util.OptionalLong;
@@ -32,8 +36,8 @@ public final class DiscoverySession extends NodeSession {
      */
     public LeaderReport reportLeader(int leaderId, OptionalLong term) {
         UpdateLeaderResponse reply = calls.call(
-                GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReport.request(leaderId, loop.incarnation(), term));
-        LeaderReport report = LeaderReport.of(reply);
+                GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReports.request(leaderId, loop.incarnation(), term));
+        LeaderReport report = Replies.leaderReport(reply);
         if (report.accepted() && term.isPresent()) {
             loop.setMemberOfEpoch(reply.getEpoch());
         }

@@ -7,32 +7,14 @@ import org.jspecify.annotations.Nullable;
 public final class EnrollmentException extends CredentialsException {
     private static final long serialVersionUID = 1;
 
-    static final String UNREACHABLE = "unreachable";
-    static final String WRONG_PORT = "wrong_port";
-    static final String UNTRUSTED_SERVER = "untrusted_server";
-    static final String WRONG_HOST_NAME = "wrong_host_name";
-    static final String CLOCK_SKEW = "clock_skew";
-    static final String INVALID_REPLY = "invalid_reply";
-    static final String DIRECTORY_IN_USE = "directory_in_use";
-    static final String DIRECTORY_UNWRITABLE = "directory_unwritable";
-
     private final String reason;
     private final boolean isTransient;
 
-    EnrollmentException(String reason, boolean isTransient, String message, @Nullable Throwable cause) {
+    /** Creates an exception whose accessors return these values. */
+    public EnrollmentException(String reason, boolean isTransient, String message, @Nullable Throwable cause) {
         super(Printable.line(message), cause);
         this.reason = reason;
         this.isTransient = isTransient;
-    }
-
-    /** Creates an exception for a failure that persists until someone fixes its cause. */
-    static EnrollmentException permanent(String reason, String message) {
-        return new EnrollmentException(reason, false, message, null);
-    }
-
-    /** Creates a transient exception, because many machines set their clock only after they have booted. */
-    static EnrollmentException clockSkew(String message) {
-        return new EnrollmentException(CLOCK_SKEW, true, message, null);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
 import io.rollcall.join.MachineName;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -2,6 +2,18 @@ package io.rollcall.client;
 
 import io.grpc.Channel;
 import io.grpc.Status;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.ChannelPool;
+import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.client.internal.connection.GatewayChannel;
+import io.rollcall.client.internal.connection.Reads;
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.net.Host;
 import io.rollcall.net.Route;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -18,7 +30,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -82,14 +93,6 @@ public final class GatewayClient implements AutoCloseable {
         return new GatewayClientBuilder();
     }
 
-    /** Sends the report of an {@link UpdateCheck}. */
-    List<String> report(EnrollmentState state) {
-        HealthCheckRequest request = HealthCheckRequest.newBuilder()
-                .setEnrollmentVersion(state.version())
-                .build();
-        return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request).getRenewalAddressesList();
-    }
-
     /** Returns the namespace that is named in the client's certificate. */
     public String namespace() {
         return identity.namespace();
@@ -123,7 +126,7 @@ public final class GatewayClient implements AutoCloseable {
                 .min(Comparator.comparing(InetAddress::isLinkLocalAddress)
                         .thenComparing(InetAddress::isLoopbackAddress))
                 .map(Host::of)
-                .orElseThrow(() -> GatewayException.from(
+                .orElseThrow(() -> Failures.from(
                         Status.UNAVAILABLE.withDescription("cannot resolve or find a route to " + pool.targets())));
     }
 
@@ -244,23 +247,24 @@ public final class GatewayClient implements AutoCloseable {
 
     /** Returns the namespace's nodes, including the caller. Nodes whose lease has expired are omitted. */
     public NodeList nodes() {
-        return NodeList.of(reads.read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));
+        return Replies.nodeList(
+                reads.read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));
     }
 
     /** Returns the cluster's leader, as reported to the gateway by the cluster's nodes. */
     public Leadership leader() {
-        return Leadership.of(
+        return Replies.leadership(
                 reads.read(GatewayServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.getDefaultInstance()));
     }
 
     /** Returns statistics for the namespace. */
     public Stats stats() {
-        return Stats.of(reads.read(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
+        return Replies.stats(reads.read(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
     }
 
     /** Returns the gateway's health. This call needs only the client certificate, so the token is not sent. */
     public Health health() {
-        return Health.of(
+        return Replies.health(
                 reads.read(GatewayServiceGrpc.getHealthCheckMethod(), HealthCheckRequest.getDefaultInstance()));
     }
 
@@ -284,27 +288,6 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Reports to the gateway which node is the leader. The report uses the session that is currently registered for
-     * this client's node, even if another process created that session.
-     *
-     * <p><b>Not API.</b> This method is public only for Rollcall's command line, and may change in any release. An
-     * application calls {@link ClusterMember#reportLeader}.
-     *
-     * @param term the Raft term in which the leader was elected, at least 1
-     * @throws GatewayException if the gateway refused the call or was unreachable. A report with an outdated term does
-     *     not cause an exception; check {@link LeaderReport#accepted}.
-     * @throws IllegalStateException if the node is not registered, or the certificate does not belong to a node
-     */
-    public LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        int ownId = requireNodeId();
-        Node registered = nodes().find(ownId)
-                .orElseThrow(() -> new IllegalStateException("node " + ownId + " is not registered"));
-        return LeaderReport.of(calls.call(
-                GatewayServiceGrpc.getUpdateLeaderMethod(),
-                LeaderReport.request(leaderId, registered.incarnation(), term)));
-    }
-
-    /**
      * Resets the namespace's bootstrap state and increments its epoch, so that a new cluster can be bootstrapped.
      * Requires an operator certificate. The request names the epoch that it ends, so a retry at another address cannot
      * reset the namespace twice. Such a retry fails with the reason {@code EPOCH_MISMATCH}.
@@ -325,7 +308,7 @@ public final class GatewayClient implements AutoCloseable {
                 .setForce(force)
                 .setEpoch(epoch)
                 .build();
-        return Revision.of(calls.call(GatewayServiceGrpc.getResetBootstrapMethod(), request));
+        return Replies.revision(calls.call(GatewayServiceGrpc.getResetBootstrapMethod(), request));
     }
 
     /**

@@ -1,6 +1,22 @@
 package io.rollcall.client;
 
 import io.grpc.ClientInterceptor;
+import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.ChannelPool;
+import io.rollcall.client.internal.connection.Dialer;
+import io.rollcall.client.internal.connection.GuardedInterceptor;
+import io.rollcall.client.internal.connection.PlaintextDialer;
+import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.connection.TargetOrder;
+import io.rollcall.client.internal.connection.TlsDialer;
+import io.rollcall.client.internal.credentials.ReloadingSupplier;
+import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.enrollment.EnrolledDialer;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
+import io.rollcall.client.internal.enrollment.Renewer;
+import io.rollcall.client.internal.enrollment.UpdateCheck;
 import io.rollcall.join.JoinToken;
 import io.rollcall.text.PastedSecrets;
 import java.nio.file.Files;
@@ -247,7 +263,7 @@ public final class GatewayClientBuilder {
         Supplier<PeerTls> peerTls =
                 () -> PeerTls.read(files.certificate(), () -> dialers.get().tls());
         GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close, peerTls);
-        renewer.checkForUpdates(client::report);
+        renewer.checkForUpdates(state -> UpdateCheck.report(client, state));
         return client;
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.HealthCheckResponse;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -12,13 +11,4 @@ import java.time.Instant;
  * @param version the gateway's version
  * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */
-public record Health(String status, Instant time, String version, Duration age) {
-
-    static Health of(HealthCheckResponse reply) {
-        return new Health(
-                reply.getStatus(),
-                WireTime.instant(reply.getTimestamp()),
-                reply.getVersion(),
-                GatewayState.ageOf(reply));
-    }
-}
+public record Health(String status, Instant time, String version, Duration age) {}

@@ -1,7 +1,5 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.GetLeaderResponse;
-import io.rollcall.v1.LeaderConflict;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -24,18 +22,4 @@ public record Leadership(
      * @param reportedBy the node that sent the refused report
      */
     public record Conflict(long term, int leaderId, int claimantId, int reportedBy) {}
-
-    static Leadership of(GetLeaderResponse reply) {
-        return new Leadership(
-                reply.hasLeader() ? Optional.of(Node.of(reply.getLeader())) : Optional.empty(),
-                reply.getTerm(),
-                reply.hasConflict() ? Optional.of(conflict(reply.getConflict())) : Optional.empty(),
-                Revision.of(reply),
-                GatewayState.ageOf(reply));
-    }
-
-    static Conflict conflict(LeaderConflict conflict) {
-        return new Conflict(
-                conflict.getTerm(), conflict.getLeaderId(), conflict.getClaimantId(), conflict.getReportedBy());
-    }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.NodeInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -44,27 +43,5 @@ public record Node(
     /** Returns whether the node still holds a lease. A suspected node is live, and a failed node is not. */
     public boolean isLive() {
         return status != NodeStatus.FAILED;
-    }
-
-    static Node of(NodeInfo info) {
-        return new Node(
-                info.getNodeId(),
-                info.getIpAddress(),
-                info.getPort(),
-                info.getCapabilitiesList(),
-                info.getMetadataMap(),
-                NodeStatus.of(info.getStatus()),
-                WireTime.instant(info.getLastSeen()),
-                WireTime.instant(info.getJoinTimestamp()),
-                info.getIncarnation(),
-                info.getEpoch(),
-                info.getJoining(),
-                info.getUnready(),
-                !info.getLeaderIneligible(),
-                Optional.of(info.getClientVersion()).filter(version -> !version.isEmpty()));
-    }
-
-    static List<Node> listOf(List<NodeInfo> infos) {
-        return infos.stream().map(Node::of).toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.GetNodesResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +18,5 @@ public record NodeList(List<Node> nodes, Revision revision, Duration age) {
     /** Returns the node with the given id, or empty if this list does not contain it. */
     public Optional<Node> find(int id) {
         return nodes.stream().filter(node -> node.id() == id).findFirst();
-    }
-
-    static NodeList of(GetNodesResponse reply) {
-        return new NodeList(Node.listOf(reply.getNodesList()), Revision.of(reply), GatewayState.ageOf(reply));
     }
 }

@@ -1,5 +1,7 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.client.internal.session.SessionLoop;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -10,13 +10,4 @@ public enum NodeStatus {
     FAILED,
     /** A status that this client version does not recognize. */
     OTHER;
-
-    static NodeStatus of(String wireName) {
-        return switch (wireName) {
-            case "active" -> ACTIVE;
-            case "suspected" -> SUSPECTED;
-            case "failed" -> FAILED;
-            default -> OTHER;
-        };
-    }
 }

@@ -1,5 +1,11 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.connection.TlsDialer;
+import io.rollcall.client.internal.credentials.PeerKeyManager;
+import io.rollcall.client.internal.credentials.PeerTrustManager;
+import io.rollcall.client.internal.credentials.ReloadingSupplier;
+import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -16,7 +22,6 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Mutual TLS between the nodes of one namespace, with a client's credentials. A peer is identified by its SPIFFE ID
@@ -60,21 +65,6 @@ public final class PeerTls {
                 new PeerKeyManager(() -> credentials.get().key()),
                 new ReloadingSupplier<>(List.of(bundle), () -> PeerTrustManager.readAuthorities(bundle)),
                 peer -> peer.nodeId().isPresent());
-    }
-
-    /**
-     * Parses an adapter's setting {@code peer-tls}, which is false if it is null.
-     *
-     * <p><b>Not API.</b> This method is public only for Rollcall's adapters, and may change in any release.
-     *
-     * @throws IllegalArgumentException unless the value is {@code true} or {@code false}, so that a typo cannot
-     *     disable TLS
-     */
-    public static boolean parseSetting(@Nullable String value) {
-        if (value != null && !value.matches("true|false")) {
-            throw new IllegalArgumentException("peer-tls: '" + value + "' (expected: true or false)");
-        }
-        return Boolean.parseBoolean(value);
     }
 
     /**

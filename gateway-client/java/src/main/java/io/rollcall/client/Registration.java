@@ -1,7 +1,5 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.HeartbeatResponse;
-import io.rollcall.v1.RegisterNodeResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +28,6 @@ public record Registration(
         Optional<Node> leader,
         List<Node> members) {
 
-    private static final Duration DEFAULT_HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
-    private static final Duration DEFAULT_NODE_TIMEOUT = Duration.ofMinutes(5);
-
     public Registration {
         members = List.copyOf(members);
     }
@@ -43,24 +38,5 @@ public record Registration(
      */
     public long epoch() {
         return revision.epoch();
-    }
-
-    Registration withTimingOf(HeartbeatResponse reply) {
-        Duration interval = WireTime.millisOr(reply.getHeartbeatIntervalMs(), heartbeatInterval);
-        Duration timeout = WireTime.millisOr(reply.getNodeTimeoutMs(), nodeTimeout);
-        return new Registration(nodeId, incarnation, bootstrap, revision, term, interval, timeout, leader, members);
-    }
-
-    static Registration of(long incarnation, RegisterNodeResponse reply) {
-        return new Registration(
-                reply.getNodeId(),
-                incarnation,
-                reply.getIsBootstrap(),
-                Revision.of(reply),
-                reply.getTerm(),
-                WireTime.millisOr(reply.getHeartbeatIntervalMs(), DEFAULT_HEARTBEAT_INTERVAL),
-                WireTime.millisOr(reply.getNodeTimeoutMs(), DEFAULT_NODE_TIMEOUT),
-                reply.hasLeader() ? Optional.of(Node.of(reply.getLeader())) : Optional.empty(),
-                Node.listOf(reply.getNodesList()));
     }
 }

@@ -1,8 +1,5 @@
 package io.rollcall.client;
 
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Message;
-
 /**
  * Identifies a point in a namespace's change history. Each response carries the revision at which it was produced. Two
  * revision numbers are comparable only if they have the same registry id and branch.
@@ -15,15 +12,4 @@ import com.google.protobuf.Message;
  *     gateway's store is restored from a backup, revision numbers are reused, and the branch distinguishes the new
  *     revisions from the old ones. It is 0 for a legacy gateway.
  */
-public record Revision(String registryId, long epoch, long number, long branch) {
-
-    /** Reads the revision from a reply of any type. Every reply type has the same four revision fields. */
-    static Revision of(Message reply) {
-        Descriptor type = reply.getDescriptorForType();
-        return new Revision(
-                (String) reply.getField(type.findFieldByName("registry_id")),
-                (long) reply.getField(type.findFieldByName("epoch")),
-                (long) reply.getField(type.findFieldByName("revision")),
-                (long) reply.getField(type.findFieldByName("branch")));
-    }
-}
+public record Revision(String registryId, long epoch, long number, long branch) {}

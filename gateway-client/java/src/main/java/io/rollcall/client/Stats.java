@@ -1,6 +1,5 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.GetStatsResponse;
 import java.time.Duration;
 import java.util.OptionalInt;
 
@@ -28,20 +27,4 @@ public record Stats(
         String bootstrapPolicy,
         Duration uptime,
         Revision revision,
-        Duration age) {
-
-    static Stats of(GetStatsResponse reply) {
-        return new Stats(
-                reply.getTotalNodes(),
-                reply.getActiveNodes(),
-                reply.getSuspectedNodes(),
-                reply.getFailedNodes(),
-                reply.hasLeaderNodeId() ? OptionalInt.of(reply.getLeaderNodeId()) : OptionalInt.empty(),
-                reply.getTerm(),
-                reply.getBootstrapInitiated(),
-                reply.getBootstrapPolicy(),
-                Duration.ofMillis(Math.round(reply.getUptime() * 1000)),
-                Revision.of(reply),
-                GatewayState.ageOf(reply));
-    }
-}
+        Duration age) {}

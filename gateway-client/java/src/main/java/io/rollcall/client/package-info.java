@@ -59,24 +59,8 @@
  * <p><b>5. Leave.</b> Closing the client deregisters the node. In your tests, use
  * {@code FakeGateway}, from {@code rollcall-client-testing}, instead of a real gateway.
  *
- * <p><b>Compatibility.</b> The public types of this package are the API, except where their Javadoc states "Not API".
+ * <p><b>Compatibility.</b> The public types of this package are the API. The {@code internal} packages are not.
  * A later release may add components to the records that the client returns, so their constructors are not API.
- *
- * <p>The internal structure, in which each arrow points from a class to a class that it uses:
- *
- * <pre>
- *   GatewayClient → NodeSession → SessionLoop   sends heartbeats and registers again, on SharedThreads
- *   GatewayClient → ClusterMember → SessionLoop
- *   ClusterMember → StartFinder                 decides whether the node bootstraps, joins or waits
- *   ClusterMember → MemberReports               sends the ready report and the leader report
- *   GatewayClient, SessionLoop → RetryingCalls  applies deadlines and retries at other addresses
- *   RetryingCalls → ChannelPool                 selects the gateway address
- *   ChannelPool → ServerChannel                 holds the connection to one address
- *   ServerChannel → Dialer                      sets up TLS from the PEM files, and supplies the BearerToken
- *   EnrolledDialer → Renewer → Enrollment       decides when to renew; enrolls and renews a directory
- *   Enrollment → EnrollmentPort → HttpsCall     sends the request, and explains its failure
- *   Enrollment → EnrollmentWriter               replaces the files atomically
- * </pre>
  */
 @NullMarked
 package io.rollcall.client;

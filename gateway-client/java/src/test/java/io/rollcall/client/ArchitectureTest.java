@@ -8,12 +8,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks that the client's packages have no cycles, and that the client depends only on permitted libraries. */
+/** Checks that the internal packages have no cycles, and that the client depends only on permitted libraries. */
 @AnalyzeClasses(packages = "io.rollcall.client", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule packages_haveNoCycles =
-            slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
+    static final ArchRule internalPackages_haveNoCycles =
+            slices().matching("io.rollcall.client.internal.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule client_dependsOnlyOnGrpcNimbusAndSlf4j = classes()

@@ -8,12 +8,12 @@ import org.awaitility.core.ConditionFactory;
  * Provides Awaitility's {@code await()} with a long timeout that is meant only to detect hangs. Awaitility's default of
  * 10 s is too short on a busy machine.
  */
-final class Eventually {
-    static final Duration TIMEOUT = Duration.ofSeconds(90);
+public final class Eventually {
+    public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private Eventually() {}
 
-    static ConditionFactory await() {
+    public static ConditionFactory await() {
         return Awaitility.await().atMost(TIMEOUT);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.concurrent.SessionScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.concurrent.SessionScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A scheduler with a fake clock, which advances only when the test calls {@link #runNext} or the session calls
  * {@link #sleep}. Tasks always run on the test's thread, but may be scheduled from gRPC's threads.
  */
-final class ManualScheduler implements SessionScheduler {
+public final class ManualScheduler implements SessionScheduler {
 
     private final AtomicLong now = new AtomicLong();
     private volatile Duration delay = Duration.ZERO;
@@ -50,7 +51,7 @@ final class ManualScheduler implements SessionScheduler {
     }
 
     /** Advances the clock by the scheduled delay and runs the pending task. */
-    void runNext() {
+    public void runNext() {
         Runnable task = pending;
         if (task == null) {
             throw new AssertionError("no task is scheduled");
@@ -61,11 +62,11 @@ final class ManualScheduler implements SessionScheduler {
     }
 
     /** Returns the delay of the most recently scheduled task. */
-    Duration delay() {
+    public Duration delay() {
         return delay;
     }
 
-    boolean isIdle() {
+    public boolean isIdle() {
         return pending == null;
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
+import io.rollcall.client.internal.session.HeartbeatSender;
+import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.client.testing.FakeGateway;
 import java.time.Duration;
 import java.time.Instant;

@@ -32,6 +32,7 @@ class PublicApiTest {
     void thePublicApi_matchesTheGoldenFile() throws IOException {
         List<String> actual = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.rollcall.client").stream()
+                        .filter(type -> !type.getPackageName().contains(".internal"))
                         .filter(PublicApiTest::isExported)
                         .sorted(Comparator.comparing(JavaClass::getName))
                         .flatMap(PublicApiTest::describe)

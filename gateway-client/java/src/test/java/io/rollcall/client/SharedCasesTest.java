@@ -14,6 +14,16 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.rollcall.client.internal.concurrent.SharedThreads;
+import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.ChannelPool;
+import io.rollcall.client.internal.connection.Dialer;
+import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.client.internal.connection.PlaintextDialer;
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.watch.ViewAssembler;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
 import io.rollcall.v1.GetStatsResponse;
@@ -514,8 +524,8 @@ class SharedCasesTest {
                 Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER),
                 HexFormat.of().parseHex(hex));
 
-        GatewayException refusal = GatewayException.of(
-                Status.ABORTED.asRuntimeException(trailers), Target.parse("localhost"), Optional.empty());
+        GatewayException refusal =
+                Failures.of(Status.ABORTED.asRuntimeException(trailers), Target.parse("localhost"), Optional.empty());
 
         assertThat(refusal.code()).isEqualTo("ABORTED");
         assertThat(refusal.reason()).isEmpty();
@@ -617,8 +627,8 @@ class SharedCasesTest {
         }
 
         OptionalInt expected = leader == null ? OptionalInt.empty() : OptionalInt.of(leader);
-        assertThat(Stats.of(stats.build()).leaderId()).isEqualTo(expected);
-        assertThat(LeaderReport.of(report.build()).leaderId()).isEqualTo(expected);
+        assertThat(Replies.stats(stats.build()).leaderId()).isEqualTo(expected);
+        assertThat(Replies.leaderReport(report.build()).leaderId()).isEqualTo(expected);
     }
 
     private static NodeInfo node(String idAndStatus) {

@@ -4,7 +4,7 @@ import io.rollcall.client.ClusterStart;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.Node;
-import io.rollcall.client.PeerTls;
+import io.rollcall.client.internal.credentials.PeerTlsSetting;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,7 +101,7 @@ public final class ROLLCALL_PING extends Discovery {
                         + other.getName() + ", which would let nodes form clusters without the gateway");
             }
         }
-        if (PeerTls.parseSetting(peerTls)) {
+        if (PeerTlsSetting.parse(peerTls)) {
             PeerSockets.requireSecurable(stack);
             // The transport opens its port before the membership begins, whose client then renews the files.
             try (GatewayClient client = clientBuilder().build()) {
@@ -117,7 +117,7 @@ public final class ROLLCALL_PING extends Discovery {
 
     @Override
     public void handleConnect() {
-        if (PeerTls.parseSetting(peerTls)) {
+        if (PeerTlsSetting.parse(peerTls)) {
             PeerSockets.requireInUse(stack);
         }
         // With a limit, GMS creates its own cluster after that number of failed attempts.

@@ -5,6 +5,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeList;
 import io.rollcall.client.PeerTls;
+import io.rollcall.client.internal.credentials.PeerTlsSetting;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -76,7 +77,7 @@ public final class RatisMember implements Closeable {
             RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines)
             throws IOException, InterruptedException {
         ServerSettings settings = new ServerSettings(new RaftProperties(properties), parameters, stateMachines);
-        boolean hasPeerTls = PeerTls.parseSetting(properties.get("rollcall.peer-tls"));
+        boolean hasPeerTls = PeerTlsSetting.parse(properties.get("rollcall.peer-tls"));
         GatewayClient gateway = GatewayClient.builder()
                 .settings(name -> properties.get("rollcall." + name))
                 .build();

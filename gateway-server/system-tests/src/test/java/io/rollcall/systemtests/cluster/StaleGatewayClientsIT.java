@@ -16,6 +16,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionState;
 import io.rollcall.client.WatchListener;
+import io.rollcall.client.internal.session.LeaderReports;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -107,7 +108,8 @@ class StaleGatewayClientsIT {
         etcdLink.acquire();
         long cutAt = System.nanoTime();
         await().ignoreException(GatewayException.class)
-                .until(() -> reporter.reportLeader(3, OptionalLong.of(2)).accepted());
+                .until(() -> LeaderReports.sendInListedSession(reporter, 3, OptionalLong.of(2))
+                        .accepted());
 
         Map<String, Duration> times = measure(
                 cutAt,

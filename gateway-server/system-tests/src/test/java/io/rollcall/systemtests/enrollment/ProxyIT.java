@@ -3,7 +3,7 @@ package io.rollcall.systemtests.enrollment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.client.Enrollment;
+import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;

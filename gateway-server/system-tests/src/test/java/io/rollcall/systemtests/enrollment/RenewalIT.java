@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import io.rollcall.client.Enrollment;
-import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.IssuanceRules;

@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.enrollment;
 
-import io.rollcall.client.Enrollment;
+import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;

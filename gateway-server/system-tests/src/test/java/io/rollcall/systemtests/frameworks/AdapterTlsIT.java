@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.config.SSLConfig;
-import io.rollcall.client.Enrollment;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.PeerTls;
+import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.issuer.PemText;
 import io.rollcall.ratis.RatisMember;
 import io.rollcall.server.tenant.state.IssuanceRules;

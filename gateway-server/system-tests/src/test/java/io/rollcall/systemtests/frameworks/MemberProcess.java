@@ -126,7 +126,7 @@ final class MemberProcess implements AutoCloseable {
             }
         };
         appender.start();
-        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall.client.MemberReports");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall.client.internal.session.MemberReports");
         logger.setLevel(Level.DEBUG);
         logger.addAppender(appender);
     }

@@ -321,7 +321,7 @@ class PekkoIT extends InMemoryScenarios {
             }
         };
         appender.start();
-        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall.client.MemberReports");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall.client.internal.session.MemberReports");
         logger.setLevel(Level.DEBUG);
         logger.addAppender(appender);
         closedAfterTest(() -> {

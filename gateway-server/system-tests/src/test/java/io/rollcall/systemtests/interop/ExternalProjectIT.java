@@ -53,8 +53,8 @@ class ExternalProjectIT {
         Path released = Distribution.released("maven");
         buildAndRunProject(ExternalMaven.releasedRepository());
 
-        String client = released.resolve("io/rollcall/rollcall-gateway-client/%1$s/rollcall-gateway-client-%1$s"
-                        .formatted(Distribution.VERSION))
+        String client = released.resolve(
+                        "io/rollcall/rollcall-client/%1$s/rollcall-client-%1$s".formatted(Distribution.VERSION))
                 .toString();
         try (ZipFile sources = new ZipFile(client + "-sources.jar");
                 ZipFile javadoc = new ZipFile(client + "-javadoc.jar")) {

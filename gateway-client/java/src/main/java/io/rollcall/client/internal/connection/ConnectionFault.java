@@ -1,0 +1,154 @@
+package io.rollcall.client.internal.connection;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.internal.credentials.GatewayTrustManager;
+import io.rollcall.tls.HostNames;
+import java.net.ConnectException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains in one sentence why a gateway was unreachable or refused the client, and what to fix. gRPC reports almost
+ * all TLS failures as UNAVAILABLE, which makes them look like outages. This class extracts the real reason from the
+ * Netty, OpenSSL or JDK exceptions in the cause chain.
+ *
+ * @param message the explanation, which includes the gateway's address. If a credential file caused the failure, the
+ *     explanation also names that file.
+ * @param isTransient whether a retry may succeed even if the client's credential files and target addresses stay the
+ *     same
+ * @param isRevoked whether an authenticated gateway has stated that the credentials are revoked
+ */
+public record ConnectionFault(String message, boolean isTransient, boolean isRevoked) {
+    public ConnectionFault(String message, boolean isTransient) {
+        this(message, isTransient, false);
+    }
+
+    /** Matches the name of a TLS alert in a BoringSSL error message. */
+    private static final Pattern ALERT = Pattern.compile("(?:TLSV1|TLSV13|SSLV3)_ALERT_([A-Z_]+)");
+
+    /**
+     * Diagnoses why a call failed. Returns empty if the failure is not a recognized connection or credential problem.
+     */
+    static Optional<ConnectionFault> of(StatusRuntimeException failure, Target target, NodeCredentials files) {
+        Status status = failure.getStatus();
+        String gateway = "gateway " + target;
+        Optional<String> reason = Failures.reasonOf(failure);
+        if (reason.isPresent() && reason.get().startsWith("TOKEN_")) {
+            return permanent(
+                    gateway + " refuses " + files.token() + " (" + reason.get() + "): " + status.getDescription());
+        }
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return Optional.of(new ConnectionFault(
+                    gateway
+                            + " did not respond in time (DEADLINE_EXCEEDED): it may be hung or overloaded, or a"
+                            + " firewall may be dropping the traffic",
+                    true));
+        }
+        if (status.getCode() != Status.Code.UNAVAILABLE) {
+            return Optional.empty();
+        }
+        if (String.valueOf(status.getDescription()).startsWith("Failed ALPN negotiation")) {
+            return permanent(gateway + " does not serve gRPC on this port; use the node port (8090 by default)");
+        }
+        for (Throwable cause : causes(status.getCause())) {
+            Optional<ConnectionFault> fault = of(cause, gateway + target.route().via(), files);
+            if (fault.isPresent()) {
+                return fault;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a call failed because its certificate or token was refused. */
+    public static boolean refusesCredentials(StatusRuntimeException failure) {
+        return failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED
+                || causes(failure.getStatus().getCause()).stream()
+                        .anyMatch(cause -> ALERT.matcher(String.valueOf(cause.getMessage()))
+                                .find());
+    }
+
+    private static Optional<ConnectionFault> of(Throwable cause, String gateway, NodeCredentials files) {
+        if (cause instanceof UnresolvedAddressException) {
+            return Optional.of(new ConnectionFault(gateway + ": the host name cannot be resolved", true));
+        }
+        if (cause instanceof ConnectException) {
+            return Optional.of(new ConnectionFault(gateway + ": " + firstLine(cause), true));
+        }
+        if (cause instanceof NotSslRecordException) {
+            return permanent(gateway + " does not speak TLS on this port; use the node port (8090 by default)");
+        }
+        if (cause instanceof GatewayTrustManager.UntrustedException untrusted) {
+            return permanent(gateway + " is not trusted: it presented a certificate issued by CA '" + untrusted.issuer()
+                    + "'; " + files.caCertificates() + " does not contain that CA");
+        }
+        if (cause instanceof GatewayTrustManager.ValidityException) {
+            return Optional.of(new ConnectionFault(gateway + " " + cause.getMessage(), true));
+        }
+        String text = String.valueOf(cause.getMessage());
+        if (text.startsWith("No subject alternative")
+                || text.startsWith("No name matching")
+                || text.startsWith(HostNames.MISMATCH)) {
+            return permanent(gateway + " presented a certificate for a different name: " + firstLine(cause)
+                    + " (connect to a name in the certificate, or set the client's serverName)");
+        }
+        Matcher alert = ALERT.matcher(text);
+        return alert.find()
+                ? Optional.of(new ConnectionFault(
+                        gateway + " " + describeAlert(alert.group(1), files), false, provesRevocation(cause)))
+                : Optional.empty();
+    }
+
+    /**
+     * An alert during the handshake is not authenticated. Under TLS 1.3, the gateway refuses a certificate only after
+     * the client has completed its handshake (RFC 8446 §2).
+     */
+    public static boolean provesRevocation(Throwable failure) {
+        return causes(failure).stream()
+                .anyMatch(cause -> cause instanceof SSLException
+                        && !(cause instanceof SSLHandshakeException)
+                        && String.valueOf(cause.getMessage()).contains("ALERT_CERTIFICATE_REVOKED"));
+    }
+
+    private static String describeAlert(String alert, NodeCredentials files) {
+        return switch (alert) {
+            case "CERTIFICATE_REQUIRED" -> "requires a client certificate, but received none";
+            case "CERTIFICATE_EXPIRED" ->
+                "refuses " + files.certificate() + ": the certificate has expired; replace it with a new one";
+            case "CERTIFICATE_REVOKED" ->
+                "refuses " + files.certificate() + ": the certificate is revoked; obtain a new one";
+            case "PROTOCOL_VERSION" -> "accepts neither TLS 1.2 nor TLS 1.3";
+            default ->
+                "refuses " + files.certificate() + " ("
+                        + alert.replace('_', ' ').toLowerCase(Locale.ROOT)
+                        + "): check the certificate's CA, name and revocation status; the gateway's log and console"
+                        + " show the exact reason";
+        };
+    }
+
+    private static Optional<ConnectionFault> permanent(String message) {
+        return Optional.of(new ConnectionFault(message, false));
+    }
+
+    private static String firstLine(Throwable cause) {
+        return String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
+    }
+
+    public static List<Throwable> causes(@Nullable Throwable first) {
+        List<Throwable> causes = new ArrayList<>();
+        for (Throwable cause = first; cause != null && !causes.contains(cause); cause = cause.getCause()) {
+            causes.add(cause);
+        }
+        return causes;
+    }
+}

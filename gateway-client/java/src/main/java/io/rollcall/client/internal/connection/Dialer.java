@@ -1,0 +1,54 @@
+package io.rollcall.client.internal.connection;
+
+import io.grpc.CallCredentials;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.rollcall.client.internal.credentials.Validity;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates gRPC channels that all use the same credentials. When the credentials change, a new dialer is created, and
+ * the channels from the old dialer must be replaced.
+ */
+public interface Dialer {
+
+    /** Creates a channel to the given address. The channel connects on first use. */
+    ManagedChannel dial(Target target);
+
+    /**
+     * Diagnoses why a call to {@code target} failed. Returns empty unless the failure was caused by a problem with that
+     * address or with the credential files.
+     */
+    default Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
+        return Optional.empty();
+    }
+
+    /**
+     * Waits for the renewal that {@link #fault} has requested after a refusal of the credentials.
+     *
+     * @return whether the call should be repeated
+     */
+    default boolean awaitRenewal(Deadline deadline) {
+        return false;
+    }
+
+    /** Returns the addresses that came with the credentials, in order of preference. Empty if targets are fixed. */
+    default List<Target> targets() {
+        return List.of();
+    }
+
+    /** Returns the call credentials for methods that need a token, or null if no token is used. */
+    default @Nullable CallCredentials token() {
+        return null;
+    }
+
+    /**
+     * Returns the validity periods of the client certificate and the token. A token without an expiry time is omitted.
+     */
+    default List<Validity> credentials() {
+        return List.of();
+    }
+}

@@ -1,0 +1,48 @@
+package io.rollcall.client.internal.connection;
+
+import com.google.protobuf.Message;
+import io.rollcall.client.Revision;
+import java.time.Duration;
+
+/**
+ * Describes how recent a gateway's state is, according to a reply to a read or a watch message (R2).
+ *
+ * @param age the time since the state was last known to be current, or zero if the state is current
+ */
+public record GatewayState(Revision revision, Duration age) {
+    /**
+     * Gateways that lose etcd together report slightly different ages. Such a difference must not attract all clients
+     * to one gateway.
+     */
+    private static final Duration MIN_AGE_DIFFERENCE = Duration.ofSeconds(5);
+
+    /** Limits a reported age, so that an extreme value cannot cause an overflow. */
+    private static final long MAX_AGE_MILLIS = Duration.ofDays(3650).toMillis();
+
+    static GatewayState of(Message reply) {
+        return new GatewayState(Replies.revision(reply), ageOf(reply));
+    }
+
+    public static Duration ageOf(Message reply) {
+        long millis = (long) reply.getField(reply.getDescriptorForType().findFieldByName("state_age_ms"));
+        return Duration.ofMillis(Math.max(0, Math.min(MAX_AGE_MILLIS, millis)));
+    }
+
+    boolean isCurrent() {
+        return age.isZero();
+    }
+
+    /**
+     * Returns whether a client should leave {@code stale} for this state. The revision takes precedence, because a
+     * gateway that has only just lost etcd reports no age yet.
+     */
+    boolean isFresherThan(GatewayState stale) {
+        if (!revision.registryId().equals(stale.revision.registryId())) {
+            return isCurrent();
+        }
+        if (revision.number() != stale.revision.number()) {
+            return revision.number() > stale.revision.number();
+        }
+        return isCurrent() || age.plus(MIN_AGE_DIFFERENCE).compareTo(stale.age) < 0;
+    }
+}

@@ -1,0 +1,76 @@
+package io.rollcall.client.internal.connection;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.rollcall.client.internal.concurrent.Callbacks;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps an application's interceptor so that a call completes even if the interceptor throws from {@code onClose}. gRPC
+ * only logs such an exception. The caller would never receive the call's status, and would block beyond its deadline.
+ */
+public record GuardedInterceptor(ClientInterceptor delegate) implements ClientInterceptor {
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        Guard guard = new Guard();
+        return withListener(
+                delegate.interceptCall(method, options, ClientInterceptors.intercept(next, guard)), guard::wrapCaller);
+    }
+
+    /** Guards one call. It runs between the application's interceptor and the transport. */
+    private static final class Guard implements ClientInterceptor {
+        /** The caller's listener, or null once it has received the call's status. */
+        private final AtomicReference<ClientCall.@Nullable Listener<?>> waiting = new AtomicReference<>();
+
+        <R> ClientCall.Listener<R> wrapCaller(ClientCall.Listener<R> caller) {
+            waiting.set(caller);
+            return new SimpleForwardingClientCallListener<>(caller) {
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                    closeCaller(status, trailers);
+                }
+            };
+        }
+
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return withListener(
+                    next.newCall(method, options), listener -> new SimpleForwardingClientCallListener<>(listener) {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            if (!Callbacks.run("An interceptor", () -> super.onClose(status, trailers))) {
+                                closeCaller(status, trailers);
+                            }
+                        }
+                    });
+        }
+
+        private void closeCaller(Status status, Metadata trailers) {
+            ClientCall.Listener<?> caller = waiting.getAndSet(null);
+            if (caller != null) {
+                caller.onClose(status, trailers);
+            }
+        }
+    }
+
+    /** Returns a call that wraps the listener with which it is started. */
+    static <Q, R> ClientCall<Q, R> withListener(ClientCall<Q, R> call, UnaryOperator<ClientCall.Listener<R>> wrapper) {
+        return new SimpleForwardingClientCall<>(call) {
+            @Override
+            public void start(ClientCall.Listener<R> listener, Metadata headers) {
+                super.start(wrapper.apply(listener), headers);
+            }
+        };
+    }
+}

@@ -1,0 +1,90 @@
+package io.rollcall.client.internal.connection;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
+import io.rollcall.client.GatewayException;
+import io.rollcall.v1.Position;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes reads that do not go back in time (R1), and that prefer a gateway with current state (R2). Thread-safe.
+ *
+ * <p>A reply can be older than the requested position if the registry was restored. The read is then repeated at the
+ * next address. If the last reply is still older, the client continues from that reply.
+ */
+public final class Reads {
+    private static final Logger log = LoggerFactory.getLogger(Reads.class);
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final RetryingCalls calls;
+    private final ChannelPool pool;
+
+    public Reads(RetryingCalls calls, ChannelPool pool) {
+        this.calls = calls;
+        this.pool = pool;
+    }
+
+    /** Returns whether the request has a {@code not_before} field. */
+    public static boolean acceptsPosition(Message request) {
+        return positionField(request) != null;
+    }
+
+    private static @Nullable FieldDescriptor positionField(Message request) {
+        return request.getDescriptorForType().findFieldByName("not_before");
+    }
+
+    /** Returns the request with its {@code not_before} field set, unless the position is empty. */
+    @SuppressWarnings("unchecked") // A message's builder builds the same type of message.
+    public static <Q extends Message> Q notBefore(Position position, Q request) {
+        FieldDescriptor field = positionField(request);
+        return field == null || position.getRegistryId().isEmpty()
+                ? request
+                : (Q) request.toBuilder().setField(field, position).build();
+    }
+
+    /**
+     * Makes a read within the client's deadline. Returns a stale reply if no gateway is known to be fresher.
+     *
+     * @throws GatewayException if the read was refused or no address responded
+     */
+    public <Q extends Message, R extends Message> R read(MethodDescriptor<Q, R> method, Q request) {
+        Deadline deadline = RetryingCalls.after(calls.deadline());
+        Position position = acceptsPosition(request) ? calls.position().get() : Position.getDefaultInstance();
+        R stale = null;
+        for (int attempt = 1; ; attempt++) {
+            RetryingCalls.Response<R> response;
+            try {
+                response = calls.exchange(method, notBefore(position, request), deadline);
+            } catch (GatewayException e) {
+                if (stale == null || !e.isTransient()) {
+                    throw e;
+                }
+                return stale;
+            }
+            GatewayState state = GatewayState.of(response.reply());
+            if (!ReadPosition.isBefore(state.revision(), position)) {
+                if (attempt == MAX_ATTEMPTS || !calls.leaveIfStale(response.server(), state, deadline)) {
+                    return response.reply();
+                }
+                stale = response.reply();
+            } else if (attempt < MAX_ATTEMPTS) {
+                pool.failOverFrom(response.server(), false);
+            } else if (stale != null) {
+                return stale;
+            } else {
+                log.warn(
+                        "Gateway {} replied at revision {}, but this client has seen revision {}; resynchronizing."
+                                + " The registry may have been restored",
+                        response.server(),
+                        state.revision().number(),
+                        position.getRevision());
+                calls.position().rewind(position, state.revision());
+                return response.reply();
+            }
+        }
+    }
+}

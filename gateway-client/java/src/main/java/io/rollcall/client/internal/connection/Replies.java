@@ -1,0 +1,161 @@
+package io.rollcall.client.internal.connection;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import io.rollcall.client.Health;
+import io.rollcall.client.LeaderReport;
+import io.rollcall.client.Leadership;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeList;
+import io.rollcall.client.NodeStatus;
+import io.rollcall.client.Registration;
+import io.rollcall.client.Revision;
+import io.rollcall.client.Stats;
+import io.rollcall.v1.GetLeaderResponse;
+import io.rollcall.v1.GetNodesResponse;
+import io.rollcall.v1.GetStatsResponse;
+import io.rollcall.v1.HealthCheckResponse;
+import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.LeaderConflict;
+import io.rollcall.v1.NodeInfo;
+import io.rollcall.v1.RegisterNodeResponse;
+import io.rollcall.v1.UpdateLeaderResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Converts the gateway's replies to the values of the API. */
+public final class Replies {
+    private static final Duration DEFAULT_HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_NODE_TIMEOUT = Duration.ofMinutes(5);
+
+    private Replies() {}
+
+    /** Reads the revision from a reply of any type. Every reply type has the same four revision fields. */
+    public static Revision revision(Message reply) {
+        Descriptor type = reply.getDescriptorForType();
+        return new Revision(
+                (String) reply.getField(type.findFieldByName("registry_id")),
+                (long) reply.getField(type.findFieldByName("epoch")),
+                (long) reply.getField(type.findFieldByName("revision")),
+                (long) reply.getField(type.findFieldByName("branch")));
+    }
+
+    public static Node node(NodeInfo info) {
+        return new Node(
+                info.getNodeId(),
+                info.getIpAddress(),
+                info.getPort(),
+                info.getCapabilitiesList(),
+                info.getMetadataMap(),
+                nodeStatus(info.getStatus()),
+                instant(info.getLastSeen()),
+                instant(info.getJoinTimestamp()),
+                info.getIncarnation(),
+                info.getEpoch(),
+                info.getJoining(),
+                info.getUnready(),
+                !info.getLeaderIneligible(),
+                Optional.of(info.getClientVersion()).filter(version -> !version.isEmpty()));
+    }
+
+    private static List<Node> nodes(List<NodeInfo> infos) {
+        return infos.stream().map(Replies::node).toList();
+    }
+
+    private static NodeStatus nodeStatus(String wireName) {
+        return switch (wireName) {
+            case "active" -> NodeStatus.ACTIVE;
+            case "suspected" -> NodeStatus.SUSPECTED;
+            case "failed" -> NodeStatus.FAILED;
+            default -> NodeStatus.OTHER;
+        };
+    }
+
+    public static NodeList nodeList(GetNodesResponse reply) {
+        return new NodeList(nodes(reply.getNodesList()), revision(reply), GatewayState.ageOf(reply));
+    }
+
+    public static Leadership leadership(GetLeaderResponse reply) {
+        return new Leadership(
+                reply.hasLeader() ? Optional.of(node(reply.getLeader())) : Optional.empty(),
+                reply.getTerm(),
+                reply.hasConflict() ? Optional.of(conflict(reply.getConflict())) : Optional.empty(),
+                revision(reply),
+                GatewayState.ageOf(reply));
+    }
+
+    public static Leadership.Conflict conflict(LeaderConflict conflict) {
+        return new Leadership.Conflict(
+                conflict.getTerm(), conflict.getLeaderId(), conflict.getClaimantId(), conflict.getReportedBy());
+    }
+
+    public static LeaderReport leaderReport(UpdateLeaderResponse reply) {
+        return new LeaderReport(
+                reply.getStatus().equals("updated"),
+                reply.hasLeaderNodeId() ? OptionalInt.of(reply.getLeaderNodeId()) : OptionalInt.empty(),
+                reply.getTerm(),
+                reply.getMessage());
+    }
+
+    public static Stats stats(GetStatsResponse reply) {
+        return new Stats(
+                reply.getTotalNodes(),
+                reply.getActiveNodes(),
+                reply.getSuspectedNodes(),
+                reply.getFailedNodes(),
+                reply.hasLeaderNodeId() ? OptionalInt.of(reply.getLeaderNodeId()) : OptionalInt.empty(),
+                reply.getTerm(),
+                reply.getBootstrapInitiated(),
+                reply.getBootstrapPolicy(),
+                Duration.ofMillis(Math.round(reply.getUptime() * 1000)),
+                revision(reply),
+                GatewayState.ageOf(reply));
+    }
+
+    public static Health health(HealthCheckResponse reply) {
+        return new Health(
+                reply.getStatus(), instant(reply.getTimestamp()), reply.getVersion(), GatewayState.ageOf(reply));
+    }
+
+    public static Registration registration(long incarnation, RegisterNodeResponse reply) {
+        return new Registration(
+                reply.getNodeId(),
+                incarnation,
+                reply.getIsBootstrap(),
+                revision(reply),
+                reply.getTerm(),
+                millisOr(reply.getHeartbeatIntervalMs(), DEFAULT_HEARTBEAT_INTERVAL),
+                millisOr(reply.getNodeTimeoutMs(), DEFAULT_NODE_TIMEOUT),
+                reply.hasLeader() ? Optional.of(node(reply.getLeader())) : Optional.empty(),
+                nodes(reply.getNodesList()));
+    }
+
+    /** Returns a copy of the registration with the interval and the timeout that a heartbeat's reply announces. */
+    public static Registration withTiming(Registration known, HeartbeatResponse reply) {
+        return new Registration(
+                known.nodeId(),
+                known.incarnation(),
+                known.bootstrap(),
+                known.revision(),
+                known.term(),
+                millisOr(reply.getHeartbeatIntervalMs(), known.heartbeatInterval()),
+                millisOr(reply.getNodeTimeoutMs(), known.nodeTimeout()),
+                known.leader(),
+                known.members());
+    }
+
+    private static Instant instant(double epochSeconds) {
+        return Instant.ofEpochMilli(Math.round(epochSeconds * 1000));
+    }
+
+    /**
+     * Converts a protocol field in milliseconds to a duration. Returns {@code fallback} if the value is 0, which is the
+     * case when a legacy gateway does not send the field.
+     */
+    private static Duration millisOr(long millis, Duration fallback) {
+        return millis > 0 ? Duration.ofMillis(millis) : fallback;
+    }
+}

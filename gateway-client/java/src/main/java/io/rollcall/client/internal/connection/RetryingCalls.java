@@ -1,0 +1,311 @@
+package io.rollcall.client.internal.connection;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Revision;
+import io.rollcall.client.internal.concurrent.SharedThreads;
+import io.rollcall.client.internal.credentials.Validity;
+import io.rollcall.v1.GatewayServiceGrpc;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes gateway calls with a deadline, and also tries the next address if the current address is unavailable or does
+ * not respond within its share of the deadline. Every request must be safe to repeat. A registration is, because it
+ * carries a session id (the incarnation) that lets the gateway recognize a repeat. Calls block the calling thread, and
+ * interrupting the thread cancels the call.
+ */
+public final class RetryingCalls {
+
+    private static final Logger log = LoggerFactory.getLogger(RetryingCalls.class);
+
+    /** An address's share is at least a third of the remaining time, however many addresses there are. */
+    private static final int MAX_SHARES = 3;
+
+    private final ChannelPool pool;
+    private final CallLimits limits;
+    private final CopyOnWriteArrayList<Consumer<Revision>> observers = new CopyOnWriteArrayList<>();
+    private final ReadPosition position = new ReadPosition();
+
+    /** A reply, and the channel on which it arrived. */
+    record Response<R>(ServerChannel server, R reply) {}
+
+    public RetryingCalls(ChannelPool pool, CallLimits limits) {
+        this.pool = pool;
+        this.limits = limits;
+    }
+
+    /**
+     * Registers an observer that receives the revision of each reply. The observer runs on the thread that made the
+     * call.
+     */
+    public void addObserver(Consumer<Revision> observer) {
+        observers.add(observer);
+    }
+
+    public void removeObserver(Consumer<Revision> observer) {
+        observers.remove(observer);
+    }
+
+    public <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, limits.deadline());
+    }
+
+    /**
+     * Makes a unary call, trying each address in turn. An attempt that exceeds its share of the deadline keeps running
+     * beside the next attempt, because its gateway may only be slow. The first response completes the call.
+     *
+     * @param timeout how long to wait for the response. If the client's configured deadline is shorter, the deadline
+     *     applies instead.
+     * @throws GatewayException if the call was refused or no address responded. If all addresses failed, the
+     *     exception {@linkplain Failures#combine combines} their failures.
+     */
+    public <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        return exchange(method, request, after(deadline(timeout))).reply();
+    }
+
+    /** Like {@link #call(MethodDescriptor, Message, Duration)}, but also returns the channel that responded. */
+    <Q extends Message, R extends Message> Response<R> exchange(
+            MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
+        try {
+            return tryEachAddress(method, request, deadline);
+        } catch (GatewayException e) {
+            if (Failures.mayBeFixedByRenewal(e) && pool.awaitRenewal(deadline)) {
+                return tryEachAddress(method, request, deadline);
+            }
+            throw e;
+        }
+    }
+
+    private <Q extends Message, R extends Message> Response<R> tryEachAddress(
+            MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
+        Set<Target> tried = new HashSet<>();
+        @Nullable GatewayException bestFailure = null;
+        // The address of the latest attempt, until that attempt fails or exceeds its share.
+        @Nullable ServerChannel current = null;
+        Deadline shareEnd = deadline;
+        try (Attempts<Q, R> attempts = new Attempts<>(method, request)) {
+            while (true) {
+                if (current == null) {
+                    ServerChannel next = pool.preferred();
+                    boolean isFirst = bestFailure == null && attempts.isEmpty();
+                    if ((isFirst || !deadline.isExpired()) && !tried.contains(next.target())) {
+                        CallOptions options = CallOptions.DEFAULT.withDeadline(deadline);
+                        attempts.start(next, needsToken(method) ? next.withToken(options) : options);
+                        current = next;
+                        shareEnd = shareEnd(deadline, next, tried);
+                        tried.add(next.target());
+                    } else if (attempts.isEmpty()) {
+                        throw Objects.requireNonNull(bestFailure);
+                    }
+                }
+                Attempts.Attempt<R> attempt = attempts.awaitNext(current == null ? null : shareEnd);
+                if (attempt == null) {
+                    recordFailure(Objects.requireNonNull(current), Status.Code.DEADLINE_EXCEEDED, false);
+                    current = null;
+                    continue;
+                }
+                ServerChannel server = attempt.server();
+                try {
+                    R reply = attempt.reply();
+                    recordResponse(server, reply);
+                    return new Response<>(server, reply);
+                } catch (StatusRuntimeException e) {
+                    Status.Code code = e.getStatus().getCode();
+                    GatewayException failure = server.describe(e);
+                    if (server == current) { // An earlier attempt was recorded when it exceeded its share.
+                        current = null;
+                        // If another thread shut down (retired) the channel just before this call, the failure does not
+                        // mean that the gateway is unavailable. Do not count such a failure as an attempt.
+                        if (code == Status.Code.UNAVAILABLE
+                                && server.isRetired()
+                                && failure.retryAfter().isEmpty()) {
+                            tried.remove(server.target());
+                        }
+                        recordFailure(server, code, Failures.isBehind(failure));
+                    }
+                    if (!needsFailover(code)) {
+                        throw failure;
+                    }
+                    bestFailure = bestFailure == null ? failure : Failures.combine(bestFailure, failure);
+                }
+            }
+        }
+    }
+
+    /** Returns the time at which to try the next address if {@code server} has not responded. */
+    private Deadline shareEnd(Deadline deadline, ServerChannel server, Set<Target> tried) {
+        int untried = pool.countUntried(server, tried, remaining(deadline).dividedBy(MAX_SHARES));
+        return Deadline.after(remaining(deadline).toNanos() / Math.min(untried, MAX_SHARES), TimeUnit.NANOSECONDS);
+    }
+
+    private static Duration remaining(Deadline deadline) {
+        return Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
+    }
+
+    static Deadline after(Duration timeout) {
+        return Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the highest revision that the client has seen. */
+    ReadPosition position() {
+        return position;
+    }
+
+    /** Calls {@link GatewaySearch#leaveIfStale} with a share of the time until the deadline. */
+    boolean leaveIfStale(ServerChannel server, GatewayState state, Deadline deadline) {
+        return pool.search().leaveIfStale(server, state, remaining(deadline).dividedBy(MAX_SHARES));
+    }
+
+    /** Returns the share of the client's deadline that a call would give to the preferred address. */
+    public Duration firstAttemptTimeout() {
+        return remaining(shareEnd(after(deadline()), pool.preferred(), Set.of()));
+    }
+
+    /** Returns the client's deadline. */
+    public Duration deadline() {
+        return limits.deadline();
+    }
+
+    /** Returns the shorter of the client's deadline and {@code timeout}. */
+    public Duration deadline(Duration timeout) {
+        return timeout.compareTo(limits.deadline()) < 0 ? timeout : limits.deadline();
+    }
+
+    /** Returns a value that changes whenever a credential file changes. */
+    public List<String> credentialStamps() {
+        return pool.stamps();
+    }
+
+    /** Returns the validity periods of the client's certificate and token. */
+    public List<Validity> credentials() {
+        return pool.credentials();
+    }
+
+    /** Returns the channel that the next call will use. */
+    public ServerChannel preferred() {
+        return pool.preferred();
+    }
+
+    /**
+     * Records that the gateway responded, either to a unary call or on a stream. Passes the response's revision to the
+     * observers.
+     */
+    public void recordResponse(ServerChannel server, Message reply) {
+        recordResponse(server);
+        Revision revision = Replies.revision(reply);
+        String previous = position.advance(revision).getRegistryId();
+        if (!previous.isEmpty() && !previous.equals(revision.registryId())) {
+            log.warn(
+                    "Gateway {} serves registry {}, but earlier responses came from registry {}; resynchronizing."
+                            + " If several targets are configured, they must all serve the same registry",
+                    server,
+                    revision.registryId(),
+                    previous);
+        }
+        observers.forEach(observer -> observer.accept(revision));
+    }
+
+    /** Records that the gateway responded, without notifying the revision observers. */
+    void recordResponse(ServerChannel server) {
+        server.recordResponse();
+        pool.probePrimaryIfDue();
+    }
+
+    /**
+     * Records a failed call, and fails over to the next address if the gateway was unavailable or did not respond in
+     * time.
+     *
+     * @param isBehind whether the gateway refused the call because its state is too old. The connection is then closed,
+     *     because a load balancer or a host name with several addresses may lead to another gateway.
+     */
+    void recordFailure(ServerChannel server, Status.Code code, boolean isBehind) {
+        server.recordFailure(code);
+        if (needsFailover(code)) {
+            pool.failOverFrom(server, isBehind || code == Status.Code.DEADLINE_EXCEEDED);
+        }
+        if (isBehind) {
+            pool.discard(server);
+        }
+    }
+
+    /** Records the failure of a stream, and returns the exception that explains it. */
+    public GatewayException recordFailure(ServerChannel server, StatusRuntimeException cause) {
+        GatewayException failure = server.describe(cause);
+        recordFailure(server, cause.getStatus().getCode(), Failures.isBehind(failure));
+        return failure;
+    }
+
+    private static boolean needsFailover(Status.Code code) {
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    /**
+     * Opens a watch stream without a deadline, and passes each message to {@code consumer} until the gateway closes
+     * the stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
+     * cancels the stream. If a message reports stale state and another gateway is fresher, the stream fails, and the
+     * next attempt uses that gateway.
+     *
+     * @param firstMessageTimeout how long to wait for the first message
+     * @throws GatewayException if the stream broke or was refused. If the address was unavailable or sent no message in
+     *     time, the next attempt uses the next address.
+     */
+    public <Q extends Message, R extends Message> void stream(
+            MethodDescriptor<Q, R> method, Q request, Duration firstMessageTimeout, Consumer<R> consumer) {
+        ServerChannel server = pool.preferred();
+        CallOptions options = server.withToken(CallOptions.DEFAULT);
+        Context.CancellableContext call = Context.current().withCancellation();
+        Context previous = call.attach();
+        Runnable canceler = () -> call.cancel(null);
+        // gRPC reports a cancellation whose cause is a TimeoutException as DEADLINE_EXCEEDED.
+        Future<?> timeout = SharedThreads.INSTANCE.schedule(
+                () -> call.cancel(new TimeoutException("the stream delivered no message")),
+                firstMessageTimeout.toNanos());
+        server.registerStream(canceler);
+        try {
+            Iterator<R> replies = ClientCalls.blockingServerStreamingCall(
+                    server.channel(), method, options, Reads.notBefore(position.get(), request));
+            while (replies.hasNext()) {
+                R reply = replies.next();
+                timeout.cancel(false);
+                recordResponse(server, reply);
+                consumer.accept(reply);
+                if (leaveIfStale(server, GatewayState.of(reply), after(deadline()))) {
+                    throw Status.UNAVAILABLE
+                            .withDescription("the gateway's state is stale; switching to another gateway")
+                            .asRuntimeException();
+                }
+            }
+        } catch (StatusRuntimeException e) {
+            throw recordFailure(server, e);
+        } finally {
+            timeout.cancel(false);
+            server.unregisterStream(canceler);
+            call.detach(previous);
+            call.cancel(null);
+        }
+    }
+
+    private static boolean needsToken(MethodDescriptor<?, ?> method) {
+        return method != GatewayServiceGrpc.getHealthCheckMethod();
+    }
+}

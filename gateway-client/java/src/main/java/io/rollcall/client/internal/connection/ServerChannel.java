@@ -1,0 +1,165 @@
+package io.rollcall.client.internal.connection;
+
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.rollcall.client.GatewayException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The channel to one gateway address. Tracks failed calls to decide when to reconnect. Thread-safe. */
+public final class ServerChannel {
+
+    /**
+     * The connection is reopened after this many consecutive calls have timed out. If the gateway's host crashes, no
+     * TCP reset is sent, so the connection appears to stay open while every call times out.
+     */
+    private static final int MAX_MISSED_DEADLINES = 2;
+
+    private final Target target;
+    private final Dialer dialer;
+    private final AtomicInteger missedDeadlines = new AtomicInteger();
+    private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
+    /** The gRPC channels that were replaced by {@link #reconnect} and may still have calls in flight. */
+    private final Set<ManagedChannel> replaced = ConcurrentHashMap.newKeySet();
+
+    private volatile ManagedChannel channel;
+    private volatile boolean isRetired;
+
+    public ServerChannel(Target target, Dialer dialer) {
+        this.target = target;
+        this.channel = dialer.dial(target);
+        this.dialer = dialer;
+    }
+
+    Target target() {
+        return target;
+    }
+
+    /** Returns the channel for one call. The result must not be kept, because a failure replaces the channel. */
+    public Channel channel() {
+        ManagedChannel previous = channel;
+        if (previous.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            reconnect(previous);
+        }
+        ManagedChannel current = channel;
+        return ClientInterceptors.intercept(current, new LostConnectionInterceptor(() -> {
+            // A call can fail before its channel has entered the TRANSIENT_FAILURE state.
+            if (current.getState(false) != ConnectivityState.READY) {
+                reconnect(current);
+            }
+        }));
+    }
+
+    /**
+     * Makes the next call open a new connection immediately, unless {@code failed} has already been replaced. Calls in
+     * flight continue. This bypasses gRPC's own reconnect backoff, which grows to two minutes, so that only the
+     * client's retry logic determines the delay.
+     *
+     * <p>{@link ManagedChannel#enterIdle} is no substitute. In grpc-java 1.83, each subchannel that it discards keeps
+     * reconnecting for 5 s, so a restarted gateway would receive a connection for every recent failure.
+     */
+    private void reconnect(ManagedChannel failed) {
+        synchronized (this) {
+            if (channel != failed || isRetired) {
+                return;
+            }
+            replaced.removeIf(ManagedChannel::isTerminated);
+            replaced.add(failed);
+            channel = dialer.dial(target);
+        }
+        failed.shutdown();
+    }
+
+    /** Starts to connect, and runs the action once the connection is ready, has failed or was closed. */
+    void afterConnecting(Runnable action) {
+        afterConnecting(channel, action);
+    }
+
+    private static void afterConnecting(ManagedChannel channel, Runnable action) {
+        ConnectivityState state = channel.getState(true);
+        if (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
+            channel.notifyWhenStateChanged(state, () -> afterConnecting(channel, action));
+        } else {
+            action.run();
+        }
+    }
+
+    @Nullable
+    public CallCredentials token() {
+        return dialer.token();
+    }
+
+    public CallOptions withToken(CallOptions options) {
+        return options.withCallCredentials(token());
+    }
+
+    /** Converts the failure of a call or stream into an exception that explains the cause. */
+    public GatewayException describe(StatusRuntimeException failure) {
+        return Failures.of(failure, target, dialer.fault(target, failure));
+    }
+
+    void recordResponse() {
+        missedDeadlines.set(0);
+    }
+
+    void recordFailure(Status.Code code) {
+        if (code == Status.Code.DEADLINE_EXCEEDED && missedDeadlines.incrementAndGet() >= MAX_MISSED_DEADLINES) {
+            missedDeadlines.set(0);
+            reconnect(channel);
+        }
+    }
+
+    /**
+     * Shuts down this channel because it is being replaced. Unary calls in flight may continue until their deadline.
+     * Open streams are canceled, because they have no deadline and would keep the connection open indefinitely.
+     */
+    void retire() {
+        markRetired().shutdown();
+        streams.forEach(Runnable::run);
+    }
+
+    /**
+     * Registers a stream so that it is canceled when this channel is shut down by {@link #retire}.
+     *
+     * @param canceler a callback that cancels the stream. It normally runs on the thread that calls {@link #retire}. If
+     *     the channel has already been shut down, the callback runs immediately on the calling thread.
+     */
+    public void registerStream(Runnable canceler) {
+        streams.add(canceler);
+        if (isRetired()) {
+            canceler.run();
+        }
+    }
+
+    public void unregisterStream(Runnable canceler) {
+        streams.remove(canceler);
+    }
+
+    public boolean isRetired() {
+        return isRetired;
+    }
+
+    /** Prevents further reconnects, and returns the last gRPC channel. */
+    private synchronized ManagedChannel markRetired() {
+        isRetired = true;
+        return channel;
+    }
+
+    public void shutdownNow() {
+        markRetired().shutdownNow();
+        replaced.forEach(ManagedChannel::shutdownNow);
+    }
+
+    @Override
+    public String toString() {
+        return target.toString();
+    }
+}

@@ -1,0 +1,90 @@
+package io.rollcall.client.internal.credentials;
+
+import io.rollcall.client.CredentialsException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509ExtendedKeyManager;
+
+/** Presents the client's latest certificate to peers. The TLS library checks whether its key type is suitable. */
+public final class PeerKeyManager extends X509ExtendedKeyManager {
+    private static final String ALIAS = "rollcall";
+
+    /** The extended key usage {@code serverAuth} (RFC 5280 §4.2.1.12). */
+    private static final String SERVER_PURPOSE = "1.3.6.1.5.5.7.3.1";
+
+    private final Supplier<PrivateKeyEntry> latest;
+
+    public PeerKeyManager(Supplier<PrivateKeyEntry> latest) {
+        this.latest = latest;
+    }
+
+    /** An external CA may issue certificates that the gateway accepts, but with which no peer could reach this node. */
+    public static void requireServerPurpose(X509Certificate certificate, Path file) {
+        try {
+            List<String> purposes = certificate.getExtendedKeyUsage();
+            if (purposes != null && !purposes.contains(SERVER_PURPOSE)) {
+                throw new CredentialsException(file + " lacks the extended key usage serverAuth, which peer TLS needs");
+            }
+        } catch (CertificateParsingException e) {
+            throw new CredentialsException(file + ": the extended key usage cannot be read", e);
+        }
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return latest.get().getPrivateKey();
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        return (X509Certificate[]) latest.get().getCertificateChain();
+    }
+
+    @Override
+    public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+        return serverAlias(socket instanceof SSLSocket tls && !tls.getNeedClientAuth());
+    }
+
+    @Override
+    public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+        return serverAlias(engine != null && !engine.getNeedClientAuth());
+    }
+
+    /** A trust manager cannot refuse a client without a certificate, because it is never called for one. */
+    private static String serverAlias(boolean admitsAnonymousClients) {
+        if (admitsAnonymousClients) {
+            throw new IllegalStateException(
+                    "a server with peer TLS must require client certificates; call setNeedClientAuth(true)");
+        }
+        return ALIAS;
+    }
+
+    @Override
+    public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+        return ALIAS;
+    }
+
+    @Override
+    public String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
+        return ALIAS;
+    }
+
+    @Override
+    public String[] getClientAliases(String keyType, Principal[] issuers) {
+        return new String[] {ALIAS};
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal[] issuers) {
+        return new String[] {ALIAS};
+    }
+}

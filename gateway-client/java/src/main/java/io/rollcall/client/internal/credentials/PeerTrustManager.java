@@ -1,0 +1,135 @@
+package io.rollcall.client.internal.credentials;
+
+import io.rollcall.client.CredentialsException;
+import io.rollcall.tls.ServerTrust;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/** Validates a peer's chain with the JDK's trust manager, and then checks its SPIFFE ID in place of a host name. */
+public final class PeerTrustManager extends X509ExtendedTrustManager {
+    public static final String PROTOCOL = "TLSv1.3";
+
+    private final Supplier<X509TrustManager> authorities;
+    private final Predicate<SpiffeId> isAllowed;
+
+    public PeerTrustManager(Supplier<X509TrustManager> authorities, Predicate<SpiffeId> isAllowed) {
+        this.authorities = authorities;
+        this.isAllowed = isAllowed;
+    }
+
+    public static X509TrustManager readAuthorities(Path bundle) {
+        try {
+            return ServerTrust.trustManager(CredentialFile.certificates(bundle));
+        } catch (GeneralSecurityException | CredentialsException e) {
+            throw new CredentialsException("peer TLS needs the namespace's CA certificates: " + e.getMessage(), e);
+        }
+    }
+
+    public static SpiffeId identityOf(X509Certificate certificate) {
+        return SpiffeId.of(certificate, Path.of("the peer's certificate"));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        authorities.get().checkClientTrusted(chain, authType);
+        checkIdentity(chain[0]);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        checkClientTrusted(chain, authType);
+        preventResumption(((SSLSocket) socket).getHandshakeSession());
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        checkClientTrusted(chain, authType);
+        preventResumption(engine);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        authorities.get().checkServerTrusted(chain, authType);
+        checkIdentity(chain[0]);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        checkServerTrusted(chain, authType);
+        preventResumption(((SSLSocket) socket).getHandshakeSession());
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        checkServerTrusted(chain, authType);
+        preventResumption(engine);
+    }
+
+    private void checkIdentity(X509Certificate certificate) throws CertificateException {
+        try {
+            SpiffeId peer = identityOf(certificate);
+            if (!isAllowed.test(peer)) {
+                throw new CertificateException(peer.uri() + " is not allowed as a peer");
+            }
+        } catch (CredentialsException e) {
+            throw new CertificateException(e.getMessage(), e);
+        }
+    }
+
+    /** Every peer must present a certificate, and a resumed session presents none (RFC 8446 §2.2). */
+    private static void preventResumption(SSLSession session) throws CertificateException {
+        if (!session.getProtocol().equals(PROTOCOL)) {
+            throw new CertificateException("the peer uses " + session.getProtocol() + " (expected: " + PROTOCOL + ")");
+        }
+        session.invalidate();
+    }
+
+    /**
+     * Netty's native engine also issues and stores tickets for an invalidated session. This method uses reflection,
+     * because Ratis and gRPC each have a copy of Netty in another package.
+     */
+    private static void preventResumption(SSLEngine engine) throws CertificateException {
+        SSLSession session = engine.getHandshakeSession();
+        preventResumption(session);
+        Class<?> type = engine.getClass();
+        if (!type.getName().endsWith("OpenSslEngine")) {
+            return;
+        }
+        String netty = type.getPackageName().replace(".handler.ssl", "");
+        try {
+            if (engine.getUseClientMode()) {
+                Class.forName(netty + ".handler.ssl.OpenSslSessionContext", true, type.getClassLoader())
+                        .getMethod("setSessionCacheEnabled", boolean.class)
+                        .invoke(session.getSessionContext(), false);
+                return;
+            }
+            Class<?> ssl = Class.forName(netty + ".internal.tcnative.SSL", true, type.getClassLoader());
+            Object noTicket = ssl.getField("SSL_OP_NO_TICKET").get(null);
+            synchronized (engine) { // Netty frees the pointer under this lock.
+                Object pointer = type.getMethod("sslPointer").invoke(engine);
+                ssl.getMethod("setOptions", long.class, int.class).invoke(null, pointer, noTicket);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new CertificateException("cannot disable session resumption in " + type.getName(), e);
+        }
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return authorities.get().getAcceptedIssuers();
+    }
+}

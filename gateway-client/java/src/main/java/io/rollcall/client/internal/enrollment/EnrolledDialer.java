@@ -1,0 +1,87 @@
+package io.rollcall.client.internal.enrollment;
+
+import io.grpc.CallCredentials;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.rollcall.client.CredentialsException;
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.internal.connection.ConnectionFault;
+import io.rollcall.client.internal.connection.Dialer;
+import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.connection.TlsDialer;
+import io.rollcall.client.internal.credentials.Validity;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The dialer for one renewal of an enrolled directory. If a gateway refuses its credentials, the dialer requests a
+ * renewal. The refusal counts as transient for as long as a renewal may fix it.
+ */
+public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> targets, Renewer renewer)
+        implements Dialer {
+
+    @Override
+    public ManagedChannel dial(Target target) {
+        return tls.dial(target);
+    }
+
+    @Override
+    public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
+        if (!ConnectionFault.refusesCredentials(failure)) {
+            return tls.fault(target, failure);
+        }
+        boolean isValid = state.isValidAt(Instant.now());
+        String refusal = "gateway " + target + " refuses the credentials of " + state.identity()
+                + (isValid ? "" : ", which are valid only from " + state.notBefore() + " to " + state.expiresAt());
+        boolean isRenewing = renewer.onRefused(state);
+        Optional<CredentialsException> obstacle = renewer.lastFailure();
+        if (obstacle.isPresent()) {
+            // The node port refuses an expired certificate without checking whether it is also revoked.
+            boolean isRevoked = ConnectionFault.provesRevocation(failure)
+                    || (obstacle.get() instanceof EnrollmentException e
+                            && e.reason().equals("identity_revoked"));
+            return Optional.of(new ConnectionFault(
+                    refusal + ", and their renewal failed: " + obstacle.get().getMessage(),
+                    !isRevoked && obstacle.get() instanceof EnrollmentException e && e.isTransient(),
+                    isRevoked));
+        }
+        if (isRenewing) {
+            return Optional.of(new ConnectionFault(refusal + "; renewing them", true));
+        }
+        return isValid
+                ? tls.fault(target, failure)
+                : Optional.of(new ConnectionFault(
+                        refusal + "; if this process cannot write to their directory, check that"
+                                + " 'rollcall enroll --keep' is running",
+                        true));
+    }
+
+    @Override
+    public boolean awaitRenewal(Deadline deadline) {
+        try {
+            renewer.requestedRenewal().get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
+            return !deadline.isExpired();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            return false; // The caller reports the gateway's refusal.
+        }
+    }
+
+    @Override
+    public @Nullable CallCredentials token() {
+        return tls.token();
+    }
+
+    @Override
+    public List<Validity> credentials() {
+        return tls.credentials();
+    }
+}

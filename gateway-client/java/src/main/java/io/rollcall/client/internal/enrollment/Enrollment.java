@@ -1,0 +1,363 @@
+package io.rollcall.client.internal.enrollment;
+
+import static io.rollcall.client.internal.enrollment.EnrollmentFailures.permanent;
+
+import io.rollcall.client.CredentialsException;
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.EnrollmentOptions;
+import io.rollcall.client.GatewayClientBuilder;
+import io.rollcall.client.internal.concurrent.Backoff;
+import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.credentials.CredentialFile;
+import io.rollcall.join.JoinToken;
+import io.rollcall.join.KeyFingerprint;
+import io.rollcall.net.Host;
+import io.rollcall.net.HostPort;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enrolls a credentials directory and renews it. An application calls {@link GatewayClientBuilder#enroll} instead, and
+ * its client renews the directory.
+ *
+ * <p>Thread-safe. Several processes may use the same directory. Methods throw {@link EnrollmentException} if a request
+ * fails or the directory cannot be written, and {@link CredentialsException} if a file cannot be read.
+ */
+public final class Enrollment {
+    private static final Logger log = LoggerFactory.getLogger(Enrollment.class);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
+    /** The time that remains for the last retry, so that a timeout does not hide the cause of the earlier failures. */
+    private static final Duration MIN_RETRY_TIME = Duration.ofSeconds(1);
+
+    /** The failures which show that the token's gateway is not at an address. */
+    private static final Set<String> NO_GATEWAY =
+            Set.of(EnrollmentFailures.UNREACHABLE, EnrollmentFailures.WRONG_PORT, EnrollmentFailures.UNTRUSTED_SERVER);
+    /** The refusals after which the join token is tried. {@link EnrollmentPort} accepts them only from a verified gateway. */
+    private static final Set<String> NEEDS_TOKEN = Set.of("not_enrolled", "key_expired");
+
+    private final EnrollmentDirectory directory;
+    private final Duration timeout;
+    private final Clock clock;
+    private final RandomGenerator random;
+    private final EnrollmentWriter writer;
+    private final EnrollmentPorts ports;
+
+    Enrollment(Path directory, Duration timeout, Clock clock, RandomGenerator random) {
+        this.directory = new EnrollmentDirectory(EnrollmentDirectory.absolute(directory));
+        this.timeout = new CallLimits(timeout, CallLimits.DEFAULT.maxMessageBytes()).deadline();
+        this.clock = clock;
+        this.random = random;
+        this.writer = new EnrollmentWriter(this.directory.path());
+        this.ports = new EnrollmentPorts(clock, System::nanoTime, random);
+    }
+
+    /**
+     * Returns the enrollment of a directory, which need not exist yet.
+     *
+     * @param timeout how long to wait for the gateways, from 100 ms to 5 min
+     */
+    public static Enrollment in(Path directory, Duration timeout) {
+        return new Enrollment(directory, timeout, Clock.systemUTC(), new SecureRandom());
+    }
+
+    /** Returns the state after the latest renewal by any process, or empty if the directory is not enrolled. */
+    public Optional<EnrollmentState> state() {
+        return directory.isEnrolled() ? Optional.of(directory.state()) : Optional.empty();
+    }
+
+    /** Returns whether this process may write to the directory. If not, another process must renew it. */
+    public boolean isWritable() {
+        return Files.isWritable(directory.path());
+    }
+
+    /** Calls {@link #enroll(String, EnrollmentOptions)} with the default options. */
+    public EnrollmentState enroll(String joinToken) {
+        return enroll(joinToken, EnrollmentOptions.DEFAULT).state();
+    }
+
+    /**
+     * Makes sure that the directory is enrolled in the token's namespace. An enrolled directory is first {@linkplain
+     * #verify verified}, and uses the token only if a gateway responds that its key is unknown or has expired. It then
+     * keeps its key and its identity. The gateway refuses that if either was revoked, or another key has the identity.
+     *
+     * <p>A request with the token is retried until the timeout if it fails transiently. A failure changes no existing
+     * file, and the call can be repeated.
+     *
+     * @throws IllegalArgumentException if the text is not a join token, or has a secret although it is for a pod
+     */
+    public EnrollmentResult enroll(String joinToken, EnrollmentOptions options) {
+        return enroll(parse(joinToken, options.kubernetesToken()), options, List.of());
+    }
+
+    public static JoinToken parse(String joinToken, Optional<Path> kubernetesToken) {
+        JoinToken token = JoinToken.parse(joinToken);
+        if (token.secret().isPresent() == kubernetesToken.isPresent()) {
+            throw new IllegalArgumentException(
+                    kubernetesToken.isPresent()
+                            ? "this join token has a secret, so it cannot be combined with a Kubernetes token"
+                            : "this join token has no secret: it is incomplete, or it is for Kubernetes pods and"
+                                    + " requires a service account token");
+        }
+        return token;
+    }
+
+    /** @param explicit the targets that a client was given, at whose hosts the directory may renew too */
+    public EnrollmentResult enroll(JoinToken token, EnrollmentOptions options, List<Target> explicit) {
+        EnrollmentState state = state().orElse(null);
+        if (state == null) {
+            return useToken(token, options, Optional.empty());
+        }
+        String enrolled = "is enrolled as " + state.identity() + " of namespace " + state.namespace();
+        // A directory keeps its key, and another namespace would not know that the key was revoked.
+        if (!state.namespace().equals(token.namespace())) {
+            throw inUse(enrolled + ", but the join token is for " + token.namespace() + "; choose an empty directory");
+        }
+        if (!isForAnotherGateway(token, state, options)) {
+            try {
+                return verify(state, options, addresses(state, List.of(), explicit), token.addresses());
+            } catch (EnrollmentException e) {
+                if (!NEEDS_TOKEN.contains(e.reason())) {
+                    throw e;
+                }
+                log.info("Enrolling {} again, because its renewal was refused ({})", directory.path(), e.reason());
+            }
+        } else if (!options.replace()) {
+            throw inUse(enrolled + ", but the join token is for a gateway with another CA, as after a"
+                    + " reinstallation; to replace the credentials, run 'rollcall enroll --replace' with this token");
+        }
+        return useToken(token, options, Optional.of(state.identity()));
+    }
+
+    /** An unknown pin is not enough, because an old token that pins a retired CA must not prevent a restart. */
+    private boolean isForAnotherGateway(JoinToken token, EnrollmentState state, EnrollmentOptions options) {
+        boolean isOwnToken = token.secret().isPresent() && state.joinTokenId().equals(tokenId(token));
+        if (isOwnToken
+                || CredentialFile.certificates(state.files().caCertificates()).stream()
+                        .anyMatch(ca -> KeyFingerprint.of(ca.getPublicKey()).equals(token.pin()))) {
+            return false;
+        }
+        try {
+            ports.send(token.addresses(), List.of(), timeout, (port, share) -> port.fetchCa(token.pin(), share));
+            return true;
+        } catch (EnrollmentException e) {
+            log.info("The join token leads to no gateway: {}", e.getMessage());
+            return options.replace();
+        }
+    }
+
+    private static Optional<String> tokenId(JoinToken token) {
+        return token.secret().map(JoinToken.Secret::id);
+    }
+
+    /**
+     * Checks that the directory can renew, and replaces its files only if they are due or outdated. A transient failure
+     * is part of the result, so that an enrolled node can start while the gateways are down.
+     */
+    public EnrollmentResult verify() {
+        EnrollmentState state = requireState();
+        return verify(state, EnrollmentOptions.DEFAULT, addresses(state, List.of(), List.of()), List.of());
+    }
+
+    private EnrollmentResult verify(
+            EnrollmentState state, EnrollmentOptions options, List<HostPort> addresses, List<HostPort> fallbacks) {
+        // A pod may now mount its token elsewhere.
+        Optional<Path> podToken = state.kubernetesToken().map(options.kubernetesToken()::orElse);
+        try {
+            EnrollmentReply reply = requestRenewal(state, podToken, addresses, fallbacks, !isWritable());
+            if (isWritable()
+                    && (reply.supersedes(state, clock.instant()) || !podToken.equals(state.kubernetesToken()))) {
+                writer.publish(reply.files(state.joinTokenId(), podToken));
+            }
+            return new EnrollmentResult(directory.state(), false, Optional.empty());
+        } catch (EnrollmentException e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
+            log.warn("Cannot verify that {} can still renew: {}", directory.path(), e.getMessage());
+            return new EnrollmentResult(state, false, Optional.of(e));
+        }
+    }
+
+    /** The key never changes, so one rename replaces the old credentials, and a request can be repeated after a crash. */
+    private EnrollmentResult useToken(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+        directory.foreignFile().ifPresent(file -> {
+            throw inUse("contains " + file.getFileName() + " from other credentials; choose an empty directory"
+                    + " (if the old credentials are no longer needed, delete all of them, including key.pem)");
+        });
+        writer.createKey();
+        EnrollmentReply reply = requestUntilTimeout(token, options, identity);
+        identity.ifPresent(reply::requireIdentity);
+        writer.publish(reply.files(tokenId(token), options.kubernetesToken()));
+        return new EnrollmentResult(directory.state(), true, Optional.empty());
+    }
+
+    private EnrollmentException inUse(String problem) {
+        return permanent(EnrollmentFailures.DIRECTORY_IN_USE, directory.path() + " " + problem);
+    }
+
+    private EnrollmentReply requestUntilTimeout(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+        Backoff backoff = new Backoff(random);
+        long start = System.nanoTime();
+        while (true) {
+            EnrollmentRequest request = EnrollmentRequest.enrollment(directory.key(), token, options, identity);
+            try {
+                return ports.send(
+                        token.addresses(),
+                        List.of(),
+                        timeout.minusNanos(System.nanoTime() - start),
+                        (port, share) ->
+                                port.send(request, List.of(port.fetchCa(token.pin(), share)), "the join token", share));
+            } catch (EnrollmentException e) {
+                Duration pause = backoff.next(MAX_BACKOFF);
+                if (!e.isTransient()
+                        || pause.plus(MIN_RETRY_TIME)
+                                        .plusNanos(System.nanoTime() - start)
+                                        .compareTo(timeout)
+                                >= 0) {
+                    throw explainLoopback(token, e);
+                }
+                try {
+                    Thread.sleep(pause.toMillis());
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** A transient failure stays transient, because a gateway on this machine may still be starting. */
+    private static EnrollmentException explainLoopback(JoinToken token, EnrollmentException failure) {
+        if (!NO_GATEWAY.contains(failure.reason())
+                || !token.addresses().stream().map(HostPort::host).allMatch(Host::isLoopback)) {
+            return failure;
+        }
+        return new EnrollmentException(
+                failure.reason(),
+                failure.isTransient(),
+                "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
+                        + " machine, add the gateway's host name to public-addresses in gateway.yaml (and to"
+                        + " enroll-addresses, if set), check that host is 0.0.0.0, and create a new join token. On"
+                        + " this machine: "
+                        + String.valueOf(failure.getMessage()).replace(EnrollmentPort.IF_MOVED, ""),
+                failure);
+    }
+
+    /**
+     * Renews the credentials now, even if they have expired, and replaces the files atomically. The directory's CAs
+     * must verify the server.
+     *
+     * @param addresses the enrollment ports as {@code host} or {@code host:port}, or none to use the stored addresses.
+     *     The default port is that of the first stored address.
+     */
+    public EnrollmentState renewAt(List<String> addresses) {
+        EnrollmentState state = requireState();
+        return renew(state, addresses(state, addresses, List.of()), false);
+    }
+
+    private EnrollmentState renew(EnrollmentState state, List<HostPort> addresses, boolean isProvisional) {
+        writer.requireWritable();
+        writer.publish(requestRenewal(state, state.kubernetesToken(), addresses, List.of(), isProvisional)
+                .files(state.joinTokenId(), state.kubernetesToken()));
+        return directory.state();
+    }
+
+    /** Checks that a renewal would succeed, by requesting credentials and discarding them. */
+    public void checkRenewal() {
+        EnrollmentState state = requireState();
+        requestRenewal(state, state.kubernetesToken(), addresses(state, List.of(), List.of()), List.of(), true);
+    }
+
+    /** Adds the hosts of a client's explicit targets, because the stored addresses may no longer exist. */
+    private static List<HostPort> addresses(EnrollmentState state, List<String> given, List<Target> targets) {
+        int port = HostPort.parse(state.enrollAddresses().get(0), JoinToken.DEFAULT_PORT)
+                .port();
+        return Stream.concat(
+                        (given.isEmpty() ? state.enrollAddresses() : given)
+                                .stream().map(text -> HostPort.parse(text, port)),
+                        targets.stream().map(target -> new HostPort(target.host(), port)))
+                .distinct()
+                .toList();
+    }
+
+    /** @param isProvisional whether the reply counts as installed only once an {@link UpdateCheck} has reported it */
+    private EnrollmentReply requestRenewal(
+            EnrollmentState state,
+            Optional<Path> podToken,
+            List<HostPort> addresses,
+            List<HostPort> fallbacks,
+            boolean isProvisional) {
+        EnrollmentRequest request = EnrollmentRequest.renewal(directory.key(), state, podToken);
+        if (isProvisional) {
+            request.reportInstalled(state.version());
+        }
+        List<X509Certificate> cas = CredentialFile.certificates(state.files().caCertificates());
+        String source = directory.path().resolve(EnrollmentDirectory.GATEWAY_CA).toString();
+        EnrollmentReply reply =
+                ports.send(addresses, fallbacks, timeout, (port, share) -> port.send(request, cas, source, share));
+        reply.requireIdentity(state.identity());
+        return reply;
+    }
+
+    /**
+     * Renews the credentials in the background whenever they are due, until the result is closed. A failed renewal is
+     * retried at least once a minute. A connection to the node port detects changed addresses and CAs.
+     */
+    public Renewal keepRenewed(RenewalListener listener) {
+        writer.requireWritable();
+        Renewer renewer = renewer(this::requireState, List.of());
+        renewer.start(listener, true);
+        SidecarConnection connection = new SidecarConnection(timeout);
+        renewer.checkForUpdates(connection::report);
+        return () -> {
+            renewer.close();
+            connection.close();
+        };
+    }
+
+    /** Returns the renewer for a client, which cannot follow its directory to another identity. */
+    public Renewer clientRenewer(List<Target> explicit) {
+        EnrollmentState first = requireState();
+        return renewer(
+                () -> {
+                    EnrollmentState state = requireState();
+                    if (!state.namespace().equals(first.namespace())
+                            || !state.identity().equals(first.identity())) {
+                        throw new CredentialsException(directory.path() + " is now enrolled as " + state.identity()
+                                + " of namespace " + state.namespace()
+                                + ", but a running client cannot change its identity; restart this program");
+                    }
+                    return state;
+                },
+                explicit);
+    }
+
+    private Renewer renewer(Supplier<EnrollmentState> states, List<Target> explicit) {
+        Consumer<List<String>> renewal = given -> {
+            EnrollmentState state = states.get();
+            renew(state, addresses(state, given, explicit), true);
+        };
+        return new Renewer(states, this::isWritable, renewal, clock, new SystemScheduler(), random);
+    }
+
+    private EnrollmentState requireState() {
+        return state().orElseThrow(() -> new CredentialsException(
+                directory.path() + " is not enrolled; enroll it with a join token from 'rollcall join-token create'"));
+    }
+}

@@ -1,0 +1,27 @@
+package io.rollcall.client.internal.enrollment;
+
+import io.rollcall.client.EnrollmentException;
+
+/** The reasons of an {@link EnrollmentException} that the client detects itself. */
+final class EnrollmentFailures {
+    static final String UNREACHABLE = "unreachable";
+    static final String WRONG_PORT = "wrong_port";
+    static final String UNTRUSTED_SERVER = "untrusted_server";
+    static final String WRONG_HOST_NAME = "wrong_host_name";
+    static final String CLOCK_SKEW = "clock_skew";
+    static final String INVALID_REPLY = "invalid_reply";
+    static final String DIRECTORY_IN_USE = "directory_in_use";
+    static final String DIRECTORY_UNWRITABLE = "directory_unwritable";
+
+    private EnrollmentFailures() {}
+
+    /** Creates an exception for a failure that persists until someone fixes its cause. */
+    static EnrollmentException permanent(String reason, String message) {
+        return new EnrollmentException(reason, false, message, null);
+    }
+
+    /** Creates a transient exception, because many machines set their clock only after they have booted. */
+    static EnrollmentException clockSkew(String message) {
+        return new EnrollmentException(CLOCK_SKEW, true, message, null);
+    }
+}

@@ -1,0 +1,79 @@
+package io.rollcall.client.internal.enrollment;
+
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.net.Host;
+import io.rollcall.net.HostPort;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/** Sends a request to one gateway's enrollment port after another, until a gateway accepts or refuses it. */
+final class EnrollmentPorts {
+    /** An address's share is at least a third of the remaining time, however many addresses there are. */
+    private static final int MAX_SHARES = 3;
+
+    /** The permanent failures that concern only one address. */
+    private static final Set<String> ADDRESS_FAULTS = Set.of(
+            EnrollmentFailures.WRONG_PORT,
+            EnrollmentFailures.UNTRUSTED_SERVER,
+            EnrollmentFailures.WRONG_HOST_NAME,
+            EnrollmentFailures.INVALID_REPLY);
+
+    private final Clock clock;
+    private final LongSupplier nanoTime;
+    private final RandomGenerator random;
+
+    EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator random) {
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.random = random;
+    }
+
+    /**
+     * Tries each address at most once, and divides the timeout among them. The first address is random, which spreads
+     * the load.
+     *
+     * @param fallbacks the addresses to try last
+     * @param request receives a port and its share of the timeout
+     * @throws EnrollmentException the gateway's refusal, or otherwise the most useful of the failures
+     */
+    <T> T send(
+            List<HostPort> addresses,
+            List<HostPort> fallbacks,
+            Duration timeout,
+            BiFunction<EnrollmentPort, Duration, T> request) {
+        long start = nanoTime.getAsLong();
+        List<EnrollmentException> failures = new ArrayList<>();
+        List<HostPort> order = new ArrayList<>(addresses);
+        Collections.rotate(order, random.nextInt(order.size()));
+        order.addAll(fallbacks);
+        Set<HostPort> distinct = new LinkedHashSet<>(order);
+        for (HostPort address : distinct) {
+            Duration remaining = timeout.minusNanos(nanoTime.getAsLong() - start);
+            Duration share = remaining.dividedBy(Math.min(distinct.size() - failures.size(), MAX_SHARES));
+            try {
+                return request.apply(new EnrollmentPort(address, clock), share);
+            } catch (EnrollmentException e) {
+                if (Thread.currentThread().isInterrupted()
+                        || (!e.isTransient() && !ADDRESS_FAULTS.contains(e.reason()))) {
+                    throw e;
+                }
+                // The first of equal failures is reported, and a loopback address fails on most machines.
+                failures.add(Host.isLoopback(address.host()) ? failures.size() : 0, e);
+            }
+        }
+        // Prefer a transient failure, because that gateway may recover. Among those, prefer a gateway's own message.
+        throw failures.stream()
+                .max(Comparator.comparing(EnrollmentException::isTransient)
+                        .thenComparing(failure -> !failure.reason().equals(EnrollmentFailures.UNREACHABLE)))
+                .orElseThrow();
+    }
+}

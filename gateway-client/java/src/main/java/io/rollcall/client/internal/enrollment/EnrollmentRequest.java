@@ -1,0 +1,104 @@
+package io.rollcall.client.internal.enrollment;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import io.rollcall.client.CredentialsException;
+import io.rollcall.client.EnrollmentOptions;
+import io.rollcall.client.internal.credentials.CredentialFile;
+import io.rollcall.join.JoinToken;
+import io.rollcall.join.MachineName;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The body of {@code POST /v1/enroll}. This class is not a record, so that {@code toString} omits the proof. */
+final class EnrollmentRequest {
+    private final KeyPair key;
+    private final String namespace;
+    private final Map<String, Object> claims = new HashMap<>();
+
+    private EnrollmentRequest(KeyPair key, String namespace, Optional<Path> kubernetesToken) {
+        this.key = key;
+        this.namespace = namespace;
+        // Read the file for each request, because the kubelet replaces the token before it expires.
+        kubernetesToken.ifPresent(file -> claims.put("kubernetes_token", CredentialFile.token(file)));
+    }
+
+    /** @param identity the identity that the directory must keep, if it has one */
+    static EnrollmentRequest enrollment(
+            KeyPair key, JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+        EnrollmentRequest request = new EnrollmentRequest(key, token.namespace(), options.kubernetesToken());
+        token.secret().ifPresent(secret -> {
+            Map<String, String> proof = new HashMap<>(Map.of("id", secret.id(), "secret", secret.value()));
+            identity.ifPresent(kept -> proof.put("identity", kept));
+            request.claims.put("join_token", proof);
+        });
+        options.name().or(EnrollmentRequest::hostName).ifPresent(name -> request.claims.put("name", name));
+        return request;
+    }
+
+    /** Prefers Linux's file, because the JDK returns the host name only if it can resolve that name. */
+    private static Optional<String> hostName() {
+        Path file = Path.of("/proc/sys/kernel/hostname");
+        try {
+            String name = Files.isReadable(file)
+                    ? Files.readString(file).strip()
+                    : InetAddress.getLocalHost().getHostName();
+            return Optional.of(name).filter(MachineName::isValid);
+        } catch (IOException e) {
+            return Optional.empty(); // A missing label must not prevent the enrollment.
+        }
+    }
+
+    static EnrollmentRequest renewal(KeyPair key, EnrollmentState state, Optional<Path> kubernetesToken) {
+        EnrollmentRequest request = new EnrollmentRequest(key, state.namespace(), kubernetesToken);
+        if (kubernetesToken.isEmpty()) {
+            request.claims.put("identity", state.identity());
+        }
+        return request;
+    }
+
+    /** Keeps the gateway from assuming that its reply will be installed. */
+    void reportInstalled(String version) {
+        claims.put("installed_version", version);
+    }
+
+    /** Returns the request as a compact JWS (RFC 7515). */
+    String sign(Instant now) {
+        JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256)
+                .type(new JOSEObjectType("rollcall-enroll+jwt"))
+                .jwk(new ECKey.Builder(Curve.P_256, (ECPublicKey) key.getPublic()).build())
+                .build();
+        claims.putAll(Map.of("aud", "rollcall-enrollment", "namespace", namespace, "iat", now.getEpochSecond()));
+        JWSObject request = new JWSObject(header, new Payload(claims));
+        try {
+            request.sign(new ECDSASigner((ECPrivateKey) key.getPrivate()));
+        } catch (JOSEException e) {
+            throw new CredentialsException("cannot sign with the node's key: " + e.getMessage(), e);
+        }
+        return request.serialize();
+    }
+
+    KeyPair key() {
+        return key;
+    }
+
+    String namespace() {
+        return namespace;
+    }
+}

@@ -1,0 +1,45 @@
+package io.rollcall.client.internal.enrollment;
+
+import io.rollcall.client.NodeCredentials;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of the latest enrollment or renewal of a credentials directory.
+ *
+ * @param identity such as {@code node/3}, {@code operator/ana} or {@code reader/prometheus}
+ * @param targets the {@code host:port} addresses of the gateways' node ports
+ * @param enrollAddresses the {@code host:port} addresses for the next renewal
+ * @param version an opaque value that changes with the gateways' addresses and CAs
+ * @param renewAt the time of the next renewal, on this machine's clock
+ * @param notBefore the start of the certificate's validity
+ * @param expiresAt the time at which the certificate and the token expire
+ * @param joinTokenId the id of the join token that enrolled the key, or empty for a Kubernetes pod
+ * @param kubernetesToken the service account token that each renewal presents, or empty outside Kubernetes
+ * @param files the files of this renewal. The next renewal writes other files, and a later renewal deletes these.
+ */
+public record EnrollmentState(
+        String namespace,
+        String identity,
+        List<String> targets,
+        List<String> enrollAddresses,
+        String version,
+        Instant renewAt,
+        Instant notBefore,
+        Instant expiresAt,
+        Optional<String> joinTokenId,
+        Optional<Path> kubernetesToken,
+        NodeCredentials files) {
+
+    public EnrollmentState {
+        targets = List.copyOf(targets);
+        enrollAddresses = List.copyOf(enrollAddresses);
+    }
+
+    /** Returns whether the certificate and the token are valid at the given time. */
+    public boolean isValidAt(Instant time) {
+        return !time.isBefore(notBefore) && time.isBefore(expiresAt);
+    }
+}

@@ -1,0 +1,213 @@
+package io.rollcall.client.internal.enrollment;
+
+import static io.rollcall.client.internal.enrollment.EnrollmentDirectory.CURRENT;
+import static io.rollcall.client.internal.enrollment.EnrollmentDirectory.KEY;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.file.DurableFiles;
+import io.rollcall.pem.KeyPairPem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes an {@link EnrollmentDirectory}. Several processes may do so concurrently without a lock: each writes its own
+ * {@code issued-…} directory, and the last rename wins.
+ *
+ * <p>Only the key is secret. The other files are readable by everyone who can enter the directory, so that a renewal by
+ * another user, such as root, does not lock the owner out.
+ */
+final class EnrollmentWriter {
+    private static final String ISSUED_PREFIX = "issued-";
+    private static final Logger log = LoggerFactory.getLogger(EnrollmentWriter.class);
+    /** A newer {@code issued-…} directory is not deleted, because another process may be about to publish it. */
+    private static final Duration MIN_AGE = Duration.ofMinutes(1);
+    /** The setgid bit, and the group's permission to enter. Kubernetes sets both on a volume with an fsGroup. */
+    private static final int SHARED_WITH_GROUP = 02010;
+
+    private final Path path;
+
+    EnrollmentWriter(Path path) {
+        this.path = path;
+    }
+
+    /** Creates the directory and the key, unless they exist. */
+    void createKey() {
+        try {
+            if (!Files.isDirectory(path)) {
+                Files.createDirectories(path.resolve("..").normalize());
+                Files.createDirectories(path, PosixFilePermissions.asFileAttribute(mode("rwx------")));
+            }
+            requireWritable(); // Fail before a request uses up the join token.
+            if (!Files.exists(path.resolve(KEY))) {
+                writeKey();
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            throw unwritable(e);
+        }
+    }
+
+    void requireWritable() {
+        if (!Files.isWritable(path)) {
+            throw unwritable(new AccessDeniedException(path.toString()));
+        }
+    }
+
+    private void writeKey() throws IOException {
+        Path temporary = Files.createTempFile(path, ".key-", null);
+        try {
+            write(temporary, generateKey(), isSharedWithGroup() ? "rw-r-----" : "rw-------");
+            Files.createLink(path.resolve(KEY), temporary); // Unlike a rename, a link never replaces a file.
+        } catch (FileAlreadyExistsException e) {
+            log.debug("Another process has created the key in {}", path);
+        } finally {
+            Files.delete(temporary);
+        }
+        DurableFiles.forceDirectory(path);
+    }
+
+    private static String generateKey() {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            return KeyPairPem.format(generator.generateKeyPair());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK cannot generate P-256 keys", e);
+        }
+    }
+
+    private boolean isSharedWithGroup() throws IOException {
+        return ((Integer) Files.getAttribute(path, "unix:mode") & SHARED_WITH_GROUP) == SHARED_WITH_GROUP;
+    }
+
+    /** Stores the files, given by name, and makes them current in one rename. */
+    void publish(Map<String, String> files) {
+        Path current = path.resolve(CURRENT);
+        try {
+            Path issued = Files.createTempDirectory(path, ISSUED_PREFIX);
+            Path previous = Files.isSymbolicLink(current) ? path.resolve(Files.readSymbolicLink(current)) : issued;
+            try {
+                stage(issued, files);
+                Files.move(issued.resolve(CURRENT), current, StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException e) {
+                delete(issued);
+                removeDanglingLinks();
+                throw e;
+            }
+            DurableFiles.forceDirectory(path);
+            deleteOlderThan(issued, List.of(previous, path.resolve(Files.readSymbolicLink(current))));
+        } catch (IOException | UnsupportedOperationException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private void stage(Path issued, Map<String, String> files) throws IOException {
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            write(Files.createFile(issued.resolve(file.getKey())), file.getValue(), "rw-r--r--");
+        }
+        Files.createSymbolicLink(issued.resolve(CURRENT), issued.getFileName());
+        boolean isGroupWritable =
+                isSharedWithGroup() && Files.getPosixFilePermissions(path).containsAll(mode("----w----"));
+        Files.setPosixFilePermissions(issued, mode(isGroupWritable ? "rwxrwxr-x" : "rwxr-xr-x"));
+        DurableFiles.forceDirectory(issued);
+        for (String name : files.keySet()) {
+            try {
+                Files.createSymbolicLink(path.resolve(name), Path.of(CURRENT, name));
+            } catch (FileAlreadyExistsException e) {
+                log.trace("{} exists from an earlier enrollment or renewal", e.getFile());
+            }
+        }
+    }
+
+    private void removeDanglingLinks() throws IOException {
+        for (String name : EnrollmentDirectory.LINKS) {
+            if (Files.isSymbolicLink(path.resolve(name)) && !Files.exists(path.resolve(name))) {
+                Files.deleteIfExists(path.resolve(name));
+            }
+        }
+    }
+
+    private void deleteOlderThan(Path latest, List<Path> kept) throws IOException {
+        try (var entries = Files.newDirectoryStream(path, ISSUED_PREFIX + "*")) {
+            for (Path issued : entries) {
+                if (!kept.contains(issued) && isOld(issued, latest)) {
+                    delete(issued);
+                }
+            }
+        }
+    }
+
+    /** Compares two modification times, because the clock of a file server can differ from this machine's. */
+    private static boolean isOld(Path issued, Path latest) throws IOException {
+        try {
+            Duration age = Duration.between(
+                    Files.getLastModifiedTime(issued, NOFOLLOW_LINKS).toInstant(),
+                    Files.getLastModifiedTime(latest).toInstant());
+            return age.abs().compareTo(MIN_AGE) > 0;
+        } catch (NoSuchFileException deletedByAnotherProcess) {
+            return false;
+        }
+    }
+
+    private static void delete(Path issued) {
+        try (Stream<Path> files = Files.walk(issued)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            log.info("Cannot delete {}; the next renewal tries again: {}", issued, e.toString());
+        }
+    }
+
+    private static void write(Path file, String content, String mode) throws IOException {
+        Files.setPosixFilePermissions(file, mode(mode));
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            Channels.newOutputStream(channel).write(content.getBytes(StandardCharsets.UTF_8));
+            channel.force(true);
+        }
+    }
+
+    private static Set<PosixFilePermission> mode(String text) {
+        return PosixFilePermissions.fromString(text);
+    }
+
+    private EnrollmentException unwritable(Exception cause) {
+        String detail = cause instanceof FileSystemException e ? e.getReason() : cause.getMessage();
+        if (cause instanceof AccessDeniedException) {
+            detail = "permission denied, or the file system is read-only";
+        } else if (cause instanceof FileAlreadyExistsException e) {
+            detail = e.getFile() + " is not a directory";
+        }
+        return new EnrollmentException(
+                EnrollmentFailures.DIRECTORY_UNWRITABLE,
+                false,
+                "cannot write to " + path + ": "
+                        + (detail == null ? cause.getClass().getSimpleName() : detail)
+                        + " (expected: a writable directory on a file system with links and POSIX permissions)",
+                cause);
+    }
+}

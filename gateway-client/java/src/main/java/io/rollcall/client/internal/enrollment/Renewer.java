@@ -1,0 +1,266 @@
+package io.rollcall.client.internal.enrollment;
+
+import io.rollcall.client.CredentialsException;
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.internal.concurrent.Backoff;
+import io.rollcall.client.internal.concurrent.Callbacks;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.concurrent.SystemScheduler;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when an enrolled directory is renewed. It polls the directory instead of setting one long timer, because
+ * another process may renew first, and because timers stop while a machine is suspended. A renewal is due when either
+ * the wall clock or the monotonic clock reaches its time. The first covers a suspension, and the second a wall clock
+ * that is set back.
+ *
+ * <p>Renewals run on the scheduler, one at a time. Mutable state is guarded by {@code this}.
+ */
+public final class Renewer implements Renewal {
+    private static final Logger log = LoggerFactory.getLogger(Renewer.class);
+    private static final Duration MIN_DELAY = Duration.ofSeconds(1);
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+    /** Once the credentials have expired, the node's lease is running out, so the retries are more frequent. */
+    private static final Duration MAX_RETRY_DELAY_AFTER_EXPIRY = Duration.ofSeconds(10);
+
+    private final Supplier<EnrollmentState> directory;
+    private final BooleanSupplier isWritable;
+    private final Consumer<List<String>> renewal;
+    private final Clock clock;
+    private final SessionScheduler scheduler;
+    private final RandomGenerator random;
+    private final Backoff backoff;
+
+    /** A check needs its own scheduler, because its call may wait for a renewal. */
+    private final SessionScheduler checks = new SystemScheduler();
+
+    private volatile RenewalListener listener = renewed -> {};
+    private EnrollmentState state;
+    /** The time of the next renewal or retry, as a {@link SessionScheduler#nanoTime} value. */
+    private long dueAt;
+
+    private @Nullable CredentialsException lastFailure;
+    /** Completes when the renewal that a refusal has requested was attempted. Null if there is no such request. */
+    private @Nullable CompletableFuture<@Nullable Void> requested;
+    /** Until this time, further refusals request no renewal. */
+    private long ignoreRefusalsUntil;
+
+    Renewer(
+            Supplier<EnrollmentState> directory,
+            BooleanSupplier isWritable,
+            Consumer<List<String>> renewal,
+            Clock clock,
+            SessionScheduler scheduler,
+            RandomGenerator random) {
+        this.directory = directory;
+        this.isWritable = isWritable;
+        this.renewal = renewal;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.random = random;
+        this.backoff = new Backoff(random);
+        this.state = directory.get();
+        this.dueAt = monotonic(state.renewAt());
+        this.ignoreRefusalsUntil = scheduler.nanoTime();
+    }
+
+    /**
+     * Renews on the calling thread if the credentials cannot be used now. Must be called before {@link #start}.
+     *
+     * @throws CredentialsException unless the renewal succeeds or fails transiently
+     */
+    public void renewIfInvalid() {
+        if (!state().isValidAt(clock.instant().plus(MIN_DELAY)) && isWritable.getAsBoolean()) {
+            try {
+                renewal.accept(List.of());
+                reload();
+            } catch (EnrollmentException e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                recordFailure(e);
+            }
+        }
+    }
+
+    /** @param isEager false to delay the first poll, so that a short-lived process does not renew valid credentials */
+    public void start(RenewalListener listener, boolean isEager) {
+        this.listener = listener;
+        if (isEager) {
+            scheduler.schedule(Duration.ZERO, this::poll);
+        } else {
+            scheduleNext();
+        }
+    }
+
+    /** Starts an {@link UpdateCheck}, which sends its reports to {@code gateway}. */
+    public void checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
+        Supplier<Optional<EnrollmentState>> renewable =
+                () -> isWritable.getAsBoolean() ? Optional.of(directory.get()) : Optional.empty();
+        new UpdateCheck(renewable, gateway, this::renewEarly, checks, random).schedule();
+    }
+
+    private void renewEarly(List<String> addresses) {
+        try {
+            renewal.accept(addresses);
+        } catch (CredentialsException e) {
+            Callbacks.run(
+                    "A renewal listener", () -> listener.failed(e, Duration.ofMillis(UpdateCheck.MAX_INTERVAL_MILLIS)));
+            throw e;
+        }
+    }
+
+    private void poll() {
+        CompletableFuture<@Nullable Void> request;
+        synchronized (this) {
+            request = requested;
+        }
+        try {
+            boolean isRenewedElsewhere = reload();
+            if (((request != null && !isRenewedElsewhere) || isDue()) && isWritable.getAsBoolean()) {
+                renewal.accept(List.of());
+                reload();
+            }
+        } catch (CredentialsException e) {
+            recordFailure(e);
+        } catch (RuntimeException e) {
+            log.error("Unexpected error in the renewal of the credentials", e);
+            recordFailure(new CredentialsException("internal error: " + e, e));
+        } finally {
+            if (request != null) {
+                synchronized (this) {
+                    requested = null;
+                }
+                request.complete(null);
+            }
+            scheduleNext();
+        }
+    }
+
+    /** Reads the directory, and returns whether it has new credentials. */
+    private boolean reload() {
+        EnrollmentState latest = directory.get();
+        synchronized (this) {
+            if (latest.equals(state)) {
+                return false;
+            }
+            state = latest;
+            dueAt = monotonic(latest.renewAt());
+            lastFailure = null;
+            backoff.reset();
+        }
+        log.info("The credentials of {} were renewed, and expire at {}", latest.identity(), latest.expiresAt());
+        Callbacks.run("A renewal listener", () -> listener.renewed(latest));
+        return true;
+    }
+
+    private synchronized boolean isDue() {
+        Instant now = clock.instant();
+        return scheduler.nanoTime() - dueAt >= 0
+                || (lastFailure == null && (!now.isBefore(state.renewAt()) || !state.isValidAt(now)));
+    }
+
+    private void recordFailure(CredentialsException failure) {
+        if (Thread.currentThread().isInterrupted()) {
+            return; // The renewer or the application is closing.
+        }
+        Duration delay;
+        synchronized (this) {
+            Duration remaining = Duration.between(clock.instant(), state.expiresAt());
+            boolean isTransient = failure instanceof EnrollmentException e && e.isTransient();
+            Duration afterExpiry = isTransient ? MAX_RETRY_DELAY_AFTER_EXPIRY : MAX_RETRY_DELAY;
+            Duration maxDelay = remaining.isNegative() ? afterExpiry : clamp(remaining.dividedBy(4), MAX_RETRY_DELAY);
+            delay = isTransient ? backoff.next(maxDelay) : jittered(maxDelay);
+            dueAt = scheduler.nanoTime() + delay.toNanos();
+            lastFailure = failure;
+        }
+        log.warn("Cannot renew the credentials; retrying in {} ms: {}", delay.toMillis(), failure.getMessage());
+        Callbacks.run("A renewal listener", () -> listener.failed(failure, delay));
+    }
+
+    /** Polls at random times, so that processes that share the directory rarely renew concurrently. */
+    private synchronized void scheduleNext() {
+        Duration delay = jittered(clamp(margin().dividedBy(10), MAX_POLL_INTERVAL));
+        Duration untilRetry = Duration.ofNanos(dueAt - scheduler.nanoTime());
+        if (requested != null) {
+            delay = Duration.ZERO;
+        } else if (lastFailure != null && !untilRetry.isNegative() && untilRetry.compareTo(delay) < 0) {
+            delay = untilRetry;
+        }
+        scheduler.schedule(delay, this::poll);
+    }
+
+    /**
+     * Requests a renewal because a gateway has refused the given credentials. Requests are rate-limited, because the
+     * gateway may refuse the new credentials too. Never blocks.
+     *
+     * @return whether newer credentials exist or are being requested
+     */
+    synchronized boolean onRefused(EnrollmentState refused) {
+        if (requested != null || !refused.equals(state)) {
+            return true;
+        }
+        if (scheduler.nanoTime() - ignoreRefusalsUntil < 0 || !isWritable.getAsBoolean()) {
+            return false;
+        }
+        ignoreRefusalsUntil = scheduler.nanoTime()
+                + clamp(margin().dividedBy(4), MAX_RETRY_DELAY).toNanos();
+        requested = new CompletableFuture<>();
+        scheduler.schedule(Duration.ZERO, this::poll);
+        return true;
+    }
+
+    /** Returns a future that completes when no renewal that {@link #onRefused} has requested is in progress. */
+    synchronized CompletableFuture<@Nullable Void> requestedRenewal() {
+        return requested == null ? CompletableFuture.completedFuture(null) : requested;
+    }
+
+    /** Returns the failure of the latest attempt, or empty if none has failed since the last renewal. */
+    synchronized Optional<CredentialsException> lastFailure() {
+        return Optional.ofNullable(lastFailure);
+    }
+
+    public synchronized EnrollmentState state() {
+        return state;
+    }
+
+    /** Returns the time between the planned renewal and the expiry, which is about half of the lifetime. */
+    private synchronized Duration margin() {
+        return Duration.between(state.renewAt(), state.expiresAt());
+    }
+
+    private long monotonic(Instant time) {
+        Duration ahead = Duration.between(clock.instant(), time);
+        return scheduler.nanoTime()
+                + (ahead.isNegative() ? 0 : clamp(ahead, Duration.ofDays(365)).toNanos());
+    }
+
+    private Duration jittered(Duration max) {
+        return Duration.ofNanos(Math.round(max.toNanos() * (0.5 + random.nextDouble() / 2)));
+    }
+
+    private static Duration clamp(Duration delay, Duration max) {
+        return delay.compareTo(MIN_DELAY) < 0 ? MIN_DELAY : delay.compareTo(max) > 0 ? max : delay;
+    }
+
+    @Override
+    public void close() {
+        checks.close();
+        scheduler.close();
+        requestedRenewal().complete(null);
+    }
+}

@@ -1,0 +1,118 @@
+package io.rollcall.client.internal.enrollment;
+
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.GatewayChannel;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HealthCheckRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the version of an enrolled directory to a gateway, and renews the directory early if the gateways' addresses
+ * or CAs have changed. A check causes at most one renewal, and the random intervals spread those of a fleet. The
+ * {@link Renewer} finds the new files as if another process had written them. Runs on its scheduler only.
+ */
+public final class UpdateCheck {
+
+    private static final Logger log = LoggerFactory.getLogger(UpdateCheck.class);
+    private static final long MIN_INTERVAL_MILLIS = 30_000;
+    static final long MAX_INTERVAL_MILLIS = 45_000;
+
+    /** A report can advance a CA rotation, so the other processes that read the directory get time to reload it. */
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(15);
+
+    /** The numbers of missed checks before the first renewal of an outage, and between the later ones. */
+    private static final int FIRST_RENEWAL = 2;
+
+    private static final int RENEWAL_INTERVAL = 8;
+
+    private final Supplier<Optional<EnrollmentState>> directory;
+    private final Function<EnrollmentState, List<String>> gateway;
+    private final Consumer<List<String>> renewal;
+    private final SessionScheduler scheduler;
+    private final RandomGenerator random;
+
+    private int missedChecks;
+    private int nextRenewal = FIRST_RENEWAL;
+
+    /**
+     * @param directory returns empty if this process cannot renew the directory
+     * @param gateway sends a report, and returns the addresses at which to renew now, if any
+     * @param renewal renews at the given addresses, or at the known ones if the list is empty
+     */
+    UpdateCheck(
+            Supplier<Optional<EnrollmentState>> directory,
+            Function<EnrollmentState, List<String>> gateway,
+            Consumer<List<String>> renewal,
+            SessionScheduler scheduler,
+            RandomGenerator random) {
+        this.directory = directory;
+        this.gateway = gateway;
+        this.renewal = renewal;
+        this.scheduler = scheduler;
+        this.random = random;
+    }
+
+    /** Sends the directory's version, and returns the addresses at which to renew now, if any. */
+    public static List<String> report(GatewayClient client, EnrollmentState state) {
+        HealthCheckRequest request = HealthCheckRequest.newBuilder()
+                .setEnrollmentVersion(state.version())
+                .build();
+        return GatewayChannel.callsOf(client)
+                .call(GatewayServiceGrpc.getHealthCheckMethod(), request)
+                .getRenewalAddressesList();
+    }
+
+    void schedule() {
+        scheduler.schedule(Duration.ofMillis(random.nextLong(MIN_INTERVAL_MILLIS, MAX_INTERVAL_MILLIS)), this::run);
+    }
+
+    private void run() {
+        schedule();
+        try {
+            directory.get().ifPresent(this::check);
+        } catch (RuntimeException e) {
+            // Sessions and watches report an outage themselves.
+            if (missedChecks > 0 || Thread.currentThread().isInterrupted()) {
+                log.debug("Cannot reach a gateway to fetch its addresses and CAs", e);
+            } else {
+                log.warn("Cannot fetch the gateways' current addresses and CAs; will retry: {}", e.getMessage());
+            }
+        }
+    }
+
+    private void check(EnrollmentState state) {
+        List<String> addresses;
+        try {
+            addresses = gateway.apply(state);
+        } catch (GatewayException e) {
+            // The node port may have moved while the enrollment port has not, or its address may have been corrected.
+            if (++missedChecks < nextRenewal || e.retryAfter().isPresent()) {
+                throw e;
+            }
+            renewal.accept(List.of());
+            nextRenewal = missedChecks + RENEWAL_INTERVAL;
+            return;
+        }
+        missedChecks = 0;
+        nextRenewal = FIRST_RENEWAL;
+        if (!addresses.isEmpty()) {
+            renewal.accept(addresses);
+        }
+        if (directory
+                .get()
+                .filter(latest -> !latest.version().equals(state.version()))
+                .isPresent()) {
+            scheduler.schedule(REPORT_DELAY, this::run);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Registration;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.ProbeTarget;
+import io.rollcall.v1.RequestEpochRequest;
+import io.rollcall.v1.RequestEpochResponse;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests the next epoch in the background while a joining node has no member to join, and probes the members that
+ * the gateway names (B4). Thread-safe; the mutable state is guarded by {@code this}, which is never held during a call.
+ */
+public final class EpochRequester {
+
+    private static final Logger log = LoggerFactory.getLogger(EpochRequester.class);
+    private static final long MIN_PAUSE_MILLIS = 2_000;
+
+    /** Limits the repeated requests of a whole namespace to a tenth of its default write rate. */
+    private static final long PAUSE_MILLIS_PER_NODE = 50;
+
+    private final RetryingCalls calls;
+    private final SessionLoop loop;
+    private final SessionScheduler scheduler;
+
+    /** Null while the node has no reason to send requests. */
+    private @Nullable Wait wait;
+
+    private @Nullable ClusterView view;
+    private long pauseMillis;
+    private @Nullable RequestEpochResponse response;
+    private long respondedAt;
+
+    /** A node timeout after the last successful probe, in the scheduler's nanoseconds. Only its tasks use this field. */
+    private long presumedRunningUntil;
+
+    /** The facts whose change makes a request due immediately. */
+    private record Wait(int nodeId, long incarnation, boolean hasLiveMember) {}
+
+    public EpochRequester(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler) {
+        this.calls = calls;
+        this.loop = loop;
+        this.scheduler = scheduler;
+        this.presumedRunningUntil = scheduler.nanoTime();
+    }
+
+    public synchronized void onView(ClusterView latest) {
+        view = latest;
+        pauseMillis = Math.max(
+                MIN_PAUSE_MILLIS, PAUSE_MILLIS_PER_NODE * latest.allNodes().size());
+    }
+
+    /** Must be called whenever the session or the view has changed. Never blocks. */
+    public synchronized void onChange() {
+        Registration registration = loop.latest().orElse(null);
+        Wait next =
+                registration != null && view != null && !loop.isMember() && StartFinder.isStalled(registration, view)
+                        ? new Wait(registration.nodeId(), registration.incarnation(), StartFinder.hasLiveMember(view))
+                        : null;
+        if (!Objects.equals(next, wait)) {
+            wait = next;
+            response = null;
+            scheduleRequest(0);
+        }
+    }
+
+    /** Completes the sentence "The node is waiting for", or returns empty if the gateway has not stated a reason. */
+    public synchronized Optional<String> describeWait() {
+        if (response == null || response.getWaitingFor().isEmpty()) {
+            return Optional.empty();
+        }
+        Duration left = Duration.ofMillis(response.getTimeLeftMs()).minusNanos(scheduler.nanoTime() - respondedAt);
+        String time = left.toMillis() > 0 ? " (" + (left.toSeconds() + 1) + " s left)" : "";
+        return Optional.of(response.getWaitingFor() + time + "; " + response.getRemedy());
+    }
+
+    private synchronized void scheduleRequest(long delayMillis) {
+        Wait current = wait;
+        scheduler.schedule(Duration.ofMillis(delayMillis), () -> {
+            if (current != null && !loop.state().isTerminal()) {
+                onResponse(current, tryRequest(current));
+            }
+        });
+    }
+
+    private synchronized void onResponse(Wait requested, RequestEpochResponse reply) {
+        if (requested.equals(wait)) {
+            response = reply;
+            respondedAt = scheduler.nanoTime();
+            scheduleRequest(reply.getTimeLeftMs() > 0 ? Math.min(reply.getTimeLeftMs(), pauseMillis) : pauseMillis);
+        }
+    }
+
+    /** Returns an empty response after a failure. */
+    private RequestEpochResponse tryRequest(Wait current) {
+        try {
+            return request(current);
+        } catch (GatewayException | InterruptedException e) { // Only close() interrupts this thread.
+            log.debug("Node {} could not request the next epoch: {}", current.nodeId(), e.getMessage());
+        } catch (Throwable e) { // The application's interceptors can throw anything.
+            if (!loop.state().isTerminal()) {
+                log.error("Node {} could not request the next epoch; retrying", current.nodeId(), e);
+            }
+        }
+        return RequestEpochResponse.getDefaultInstance();
+    }
+
+    private RequestEpochResponse request(Wait current) throws InterruptedException, ExecutionException {
+        RequestEpochResponse reply = send(current, 0);
+        if (reply.getToProbeCount() == 0) {
+            return reply;
+        }
+        ProbeTarget running = MemberProbe.findRunning(reply.getToProbeList()).orElse(null);
+        if (running != null) {
+            presumedRunningUntil =
+                    scheduler.nanoTime() + loop.current().nodeTimeout().toNanos();
+            return reply.toBuilder()
+                    .setWaitingFor("the process that last served as node " + running.getNodeId()
+                            + " to reconnect to the gateway, for as long as "
+                            + running.getHost() + " accepts connections on port " + running.getPort())
+                    .build();
+        }
+        // A long outage involves thousands of probes, so one brief network fault must not end the epoch.
+        long leftMillis =
+                Duration.ofNanos(presumedRunningUntil - scheduler.nanoTime()).toMillis();
+        return leftMillis > 0 ? reply.toBuilder().setTimeLeftMs(leftMillis).build() : send(current, reply.getProbeId());
+    }
+
+    private RequestEpochResponse send(Wait current, long probeId) {
+        return calls.call(
+                GatewayServiceGrpc.getRequestEpochMethod(),
+                RequestEpochRequest.newBuilder()
+                        .setNodeId(current.nodeId())
+                        .setIncarnation(current.incarnation())
+                        .setConnectedMs(loop.connectedFor().toMillis())
+                        .setProbeId(probeId)
+                        .build());
+    }
+
+    public void close() {
+        scheduler.close();
+    }
+}

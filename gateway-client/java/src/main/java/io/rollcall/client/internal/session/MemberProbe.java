@@ -1,0 +1,69 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.client.internal.concurrent.SharedThreads;
+import io.rollcall.v1.ProbeTarget;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+/** Checks whether expired members are still running, by opening TCP connections and sending nothing (B4). */
+final class MemberProbe {
+
+    /** Allows for one lost SYN, which is sent again after a second (RFC 6298 §2.1). */
+    private static final int TIMEOUT_MILLIS = 2_000;
+
+    private static final int MAX_CONCURRENT = 64;
+
+    private MemberProbe() {}
+
+    /**
+     * Returns the first member that accepts a connection.
+     *
+     * @throws ExecutionException if no socket can be created, which proves nothing about the members
+     */
+    static Optional<ProbeTarget> findRunning(List<ProbeTarget> members)
+            throws InterruptedException, ExecutionException {
+        for (int first = 0; first < members.size(); first += MAX_CONCURRENT) {
+            List<ProbeTarget> batch = members.subList(first, Math.min(first + MAX_CONCURRENT, members.size()));
+            List<FutureTask<Boolean>> probes = batch.stream()
+                    .map(member -> new FutureTask<>(() -> isRunning(member)))
+                    .toList();
+            probes.forEach(SharedThreads.INSTANCE::execute);
+            for (int i = 0; i < batch.size(); i++) {
+                if (probes.get(i).get()) {
+                    return Optional.of(batch.get(i));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isRunning(ProbeTarget member) throws IOException {
+        try {
+            for (InetAddress address : InetAddress.getAllByName(member.getHost())) {
+                if (accepts(new InetSocketAddress(address, member.getPort()))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (UnknownHostException e) {
+            return false; // The name of a pod is deleted with the pod.
+        }
+    }
+
+    private static boolean accepts(InetSocketAddress address) throws IOException {
+        SocketChannel channel = SocketChannel.open();
+        try (channel) {
+            channel.socket().connect(address, TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

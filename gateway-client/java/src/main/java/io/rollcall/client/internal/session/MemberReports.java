@@ -1,0 +1,277 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.LeaderReport;
+import io.rollcall.client.Registration;
+import io.rollcall.client.internal.concurrent.Backoff;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.ReportReadyRequest;
+import io.rollcall.v1.UpdateLeaderResponse;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a {@link ClusterMember}'s ready report, and after that its leader report, in the background. Both are retried
+ * until the gateway has answered them. Thread-safe; the mutable state is guarded by {@code this}, which is never held
+ * during a call.
+ */
+public final class MemberReports {
+    private static final Logger log = LoggerFactory.getLogger(MemberReports.class);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
+    private final RetryingCalls calls;
+    private final SessionLoop loop;
+    private final SessionScheduler scheduler;
+    private final Backoff backoff;
+
+    private @Nullable Ready ready;
+    private @Nullable Leader leader;
+    private boolean isLeaderDue;
+
+    /** The revision in the reply to the last leader report. */
+    private long answeredAt;
+
+    /** The revision of the latest view that has contradicted that report since it was sent, or 0. */
+    private long undoneAt;
+
+    /** Whether a report or a registration has arrived since the current step began. */
+    private boolean hasNews;
+    /** The start whose ready report was last refused with EPOCH_ENDED, or null if there is none. */
+    private @Nullable ClusterStart refused;
+    /** The session that sent the refused report. */
+    private long refusedIncarnation;
+
+    private volatile @Nullable GatewayException failure;
+
+    /** @param result completes when the gateway acknowledges the report, or refuses it permanently */
+    private record Ready(ClusterStart start, boolean hasBeenReady, CompletableFuture<Void> result) {
+        boolean isAcknowledged() {
+            return result.isDone() && !result.isCompletedExceptionally();
+        }
+    }
+
+    private record Leader(int id, OptionalLong term, boolean isWithdrawn) {
+        /** Returns whether an operator (L1) or a delayed request of this node has undone the report. */
+        boolean isUndoneIn(ClusterView view, int self) {
+            OptionalInt recorded = view.leader().nodeId();
+            long recordedTerm = view.leader().term();
+            if (isWithdrawn) {
+                return recorded.equals(OptionalInt.of(self)) && recordedTerm <= term.orElse(0);
+            }
+            return recordedTerm < term.orElse(0)
+                    || (recordedTerm == term.orElse(0) && id == self && recorded.isEmpty());
+        }
+    }
+
+    public MemberReports(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler, RandomGenerator random) {
+        this.calls = calls;
+        this.loop = loop;
+        this.scheduler = scheduler;
+        this.backoff = new Backoff(random);
+    }
+
+    /** Returns a future that completes with the acknowledgment, or fails with a {@link GatewayException}. */
+    public synchronized CompletableFuture<Void> reportReady(ClusterStart start, boolean hasBeenReady) {
+        if (ready == null
+                || ready.result().isCompletedExceptionally()
+                || !(ready.isAcknowledged() || StartFinder.isSameAttempt(ready.start(), start))) {
+            ready = new Ready(start, hasBeenReady, new CompletableFuture<>());
+            sendSoon();
+        }
+        return ready.result();
+    }
+
+    public synchronized void setUnready(boolean isUnready) {
+        if (isUnready != loop.isUnready()) {
+            loop.setUnready(isUnready);
+            repeatReady();
+        }
+    }
+
+    /** The first report of a node is never replaced, because a caller waits for its result. */
+    private synchronized void repeatReady() {
+        if (ready != null && (ready.hasBeenReady() || ready.isAcknowledged())) {
+            ready = new Ready(ready.start(), true, new CompletableFuture<>());
+            sendSoon();
+        }
+    }
+
+    /** Returns whether the gateway has refused the current session's ready report for this start. */
+    public synchronized boolean hasEnded(ClusterStart start) {
+        return refused != null
+                && StartFinder.isSameAttempt(refused, start)
+                && loop.latest()
+                        .filter(known -> known.incarnation() == refusedIncarnation)
+                        .isPresent();
+    }
+
+    /** Returns the reason why a report is being retried, or empty if none is. */
+    public Optional<GatewayException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    public synchronized void reportLeader(int id, OptionalLong term) {
+        Leader reported = new Leader(id, term, false);
+        if (!reported.equals(leader)) {
+            leader = reported;
+            sendSoon();
+        }
+    }
+
+    public synchronized void withdrawLeader() {
+        if (leader != null && !leader.isWithdrawn()) {
+            leader = new Leader(leader.id(), leader.term(), true);
+            sendSoon();
+        }
+    }
+
+    public synchronized void clearLeader() {
+        leader = null;
+    }
+
+    /** Also called after each registration, because the gateway forgets the leader when its session ends (L3). */
+    public synchronized void sendSoon() {
+        isLeaderDue = true;
+        hasNews = true;
+        scheduler.schedule(Duration.ZERO, this::step);
+    }
+
+    /** Repeats a report if the view shows that it has been undone. */
+    public synchronized void onView(ClusterView view, int self) {
+        if (view.find(self).filter(node -> node.unready() != loop.isUnready()).isPresent()) {
+            repeatReady();
+        }
+        if (leader != null && leader.isUndoneIn(view, self)) {
+            undoneAt = view.revision().number();
+            repeatIfUndone();
+        }
+    }
+
+    private synchronized void repeatIfUndone() {
+        if (!isLeaderDue && undoneAt > answeredAt) {
+            sendSoon();
+        }
+    }
+
+    private void step() {
+        Ready current;
+        synchronized (this) {
+            hasNews = false;
+            current = ready;
+        }
+        Registration registration = loop.latest().orElse(null);
+        if (current == null || registration == null || loop.state().isTerminal()) {
+            return;
+        }
+        try {
+            if (!current.result().isDone()) {
+                sendReady(current, registration);
+            }
+            if (current.isAcknowledged() && !loop.isUnready()) {
+                sendLeader(registration);
+            }
+            failure = null;
+            backoff.reset();
+        } catch (GatewayException e) {
+            failure = e;
+            log.debug("A report of node {} failed; retrying: {}", registration.nodeId(), e.getMessage());
+            repeatAfter(backoff.next(e, Collections.min(List.of(MAX_BACKOFF, loop.interval()))));
+        } catch (Throwable e) { // The application's interceptors can throw anything.
+            if (!loop.state().isTerminal()) {
+                log.error("Unexpected error in a report of node {}; retrying", registration.nodeId(), e);
+                repeatAfter(MAX_BACKOFF);
+            }
+        }
+    }
+
+    private void sendReady(Ready report, Registration registration) {
+        log.debug(
+                "Node {} is reporting ready in epoch {}",
+                registration.nodeId(),
+                report.start().epoch());
+        ReportReadyRequest request = ReportReadyRequest.newBuilder()
+                .setNodeId(registration.nodeId())
+                .setIncarnation(registration.incarnation())
+                .setEpoch(report.start().epoch())
+                .setBootstrapped(report.start().bootstrap() && !report.hasBeenReady())
+                .setUnready(loop.isUnready())
+                .setHasDisk(loop.hasDisk())
+                .build();
+        try {
+            calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);
+        } catch (GatewayException e) {
+            // Nobody waits for the report of a node that has been ready, so that report is retried until the session
+            // ends. If the registry is lost first, the session continues, and the node must not stay joining.
+            if (!e.hasReason("EPOCH_ENDED") || report.hasBeenReady()) {
+                throw e;
+            }
+            recordRefusal(report.start(), registration);
+            report.result().completeExceptionally(e);
+            return;
+        }
+        // If a new session has begun in the meantime, its registration triggers another report.
+        if (loop.markReady(registration.incarnation(), report.start().epoch())) {
+            report.result().complete(null);
+        }
+    }
+
+    private synchronized void recordRefusal(ClusterStart start, Registration registration) {
+        refused = start;
+        refusedIncarnation = registration.incarnation();
+    }
+
+    private void sendLeader(Registration registration) {
+        Leader report;
+        synchronized (this) {
+            report = isLeaderDue ? leader : null;
+            undoneAt = 0;
+        }
+        if (report == null) {
+            return;
+        }
+        UpdateLeaderResponse response = calls.call(
+                GatewayServiceGrpc.getUpdateLeaderMethod(),
+                LeaderReports.request(report.id(), registration.incarnation(), report.term()).toBuilder()
+                        .setWithdraw(report.isWithdrawn())
+                        .build());
+        LeaderReport reply = Replies.leaderReport(response);
+        // A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
+        // repeated only if it may still succeed, for example after the reported leader has become ready.
+        boolean isSettled = report.isWithdrawn()
+                || (report.term().isPresent()
+                        && (reply.accepted() || reply.term() > report.term().getAsLong()));
+        synchronized (this) {
+            isLeaderDue = hasNews || !isSettled;
+            answeredAt = response.getRevision();
+            repeatIfUndone(); // The watch may have been faster than the reply.
+        }
+        if (!isSettled) {
+            repeatAfter(loop.interval());
+        }
+    }
+
+    private synchronized void repeatAfter(Duration delay) {
+        if (!hasNews) { // Otherwise a step is already due.
+            scheduler.schedule(delay, this::step);
+        }
+    }
+
+    public void close() {
+        scheduler.close();
+    }
+}

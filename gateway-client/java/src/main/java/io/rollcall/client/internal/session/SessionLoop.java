@@ -1,0 +1,674 @@
+package io.rollcall.client.internal.session;
+
+import io.grpc.Status;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.Registration;
+import io.rollcall.client.Revision;
+import io.rollcall.client.SessionListener;
+import io.rollcall.client.SessionState;
+import io.rollcall.client.internal.concurrent.Backoff;
+import io.rollcall.client.internal.concurrent.LongBackoff;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.process.Version;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HeartbeatRequest;
+import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.RegisterNodeRequest;
+import io.rollcall.v1.RegisterNodeResponse;
+import io.rollcall.v1.RemoveNodeRequest;
+import io.rollcall.v1.SessionEnd;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state machine that keeps one node registered.
+ *
+ * <pre>
+ *   (start)    → REGISTERED   join() succeeds; startJoining() begins in REJOINING instead
+ *   REGISTERED → REGISTERED   a heartbeat is acknowledged in the same epoch
+ *   REGISTERED → REJOINING    a heartbeat is acknowledged, but with a higher epoch
+ *   REGISTERED → REJOINING    a heartbeat returns not_found with the reason EXPIRED, UNKNOWN or RESET
+ *   REJOINING  → REGISTERED   the node registers again, with a new session id (incarnation)
+ *   REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch; the loop stops
+ *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
+ *   REGISTERED → REMOVED      a heartbeat returns not_found with the reason REMOVED; the loop stops
+ *   (any)      → REMOVED      the gateway refuses the node's current certificate as revoked; the loop stops
+ * </pre>
+ *
+ * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
+ * makes one call to the gateway and schedules the next step. {@code join} and {@code step} write the volatile fields,
+ * which any thread may read. {@link #close} and {@link #setMemberOfEpoch} may be called from any thread.
+ */
+public final class SessionLoop {
+
+    private static final Logger log = LoggerFactory.getLogger(SessionLoop.class);
+    private static final Duration MAX_JOIN_BACKOFF = Duration.ofSeconds(5);
+    private static final Duration LEAVE_DEADLINE = Duration.ofSeconds(3);
+    private static final Duration MIN_DEADLINE = Duration.ofSeconds(1);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
+
+    private final RetryingCalls calls;
+    private final int nodeId;
+    private final boolean isLeaderEligible;
+    private volatile NodeDescription description;
+    /** The details that the gateway last accepted. They lag behind after an update has failed transiently. */
+    private volatile NodeDescription acceptedDescription;
+
+    private final SessionNotifier notifier;
+    private final HeartbeatSender heartbeats;
+    private final SessionScheduler scheduler;
+    private final RandomGenerator random;
+    private final Backoff backoff;
+    private final LongBackoff longBackoff;
+
+    /**
+     * Serializes this session's calls to the gateway. If two registrations with different session ids (incarnations)
+     * ran concurrently, the gateway could treat one as replacing the other, which would end the session.
+     */
+    private final ReentrantLock callLock = new ReentrantLock();
+
+    private volatile SessionState state = SessionState.REJOINING;
+    private volatile @Nullable Registration registration;
+    private volatile long incarnation;
+    private volatile long memberOfEpoch;
+    private volatile boolean isJoining;
+    private volatile boolean isUnready;
+    private volatile boolean hasDisk;
+
+    /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
+    private volatile long connectedSince;
+    /**
+     * The earliest time at which the next call may be made, as a {@link SessionScheduler#nanoTime} value. It is set
+     * when the gateway requests a retry delay. Guarded by {@code this}.
+     */
+    private long retryNotBefore;
+
+    /** The revision with the highest epoch since the last heartbeat was scheduled. Guarded by {@code this}. */
+    private @Nullable Revision lastSeen;
+
+    /** Whether {@link #sendHeartbeatSoon} was called since the last heartbeat began. */
+    private volatile boolean isHeartbeatDue;
+
+    /** Whether no heartbeat has confirmed the latest registration. */
+    private volatile boolean awaitsFirstHeartbeat;
+
+    public SessionLoop(
+            RetryingCalls calls,
+            int nodeId,
+            NodeDescription description,
+            SessionListener listener,
+            SessionScheduler scheduler,
+            RandomGenerator random) {
+        this.calls = calls;
+        this.nodeId = nodeId;
+        this.isLeaderEligible = description.leaderEligible();
+        this.description = description;
+        this.acceptedDescription = description;
+        this.notifier = new SessionNotifier(nodeId, listener);
+        this.heartbeats = new HeartbeatSender(calls, random, this::onStreamBroken);
+        this.scheduler = scheduler;
+        this.retryNotBefore = scheduler.nanoTime();
+        this.random = random;
+        this.backoff = new Backoff(random);
+        this.longBackoff = new LongBackoff(scheduler, random, calls::credentialStamps);
+        this.memberOfEpoch = description.memberOfEpoch();
+        this.incarnation = freshIncarnation();
+    }
+
+    /**
+     * Performs the first registration in the background, as a joining node (B3). Retries until the loop is closed.
+     *
+     * @param onChange runs before the listener after a registration, a new kind of failure, or the end of the session
+     */
+    public void startJoining(Runnable onChange) {
+        notifier.onChange(onChange);
+        isJoining = true;
+        scheduleStep(Duration.ZERO);
+    }
+
+    /** Performs the first registration, retrying for up to {@code timeout}, and then schedules the first heartbeat. */
+    public void join(Duration timeout) {
+        long start = scheduler.nanoTime();
+        while (true) {
+            Duration remaining = timeout.minusNanos(scheduler.nanoTime() - start);
+            try {
+                // Allow at least MIN_DEADLINE even if the timeout has almost elapsed, so that the last attempt reports
+                // the real error instead of just timing out.
+                onRegistered(attemptRegistration(remaining.compareTo(MIN_DEADLINE) > 0 ? remaining : MIN_DEADLINE));
+                return;
+            } catch (GatewayException e) {
+                Duration pause = backoff.next(e, MAX_JOIN_BACKOFF);
+                remaining = timeout.minusNanos(scheduler.nanoTime() - start);
+                if (!e.isTransient() || pause.compareTo(remaining) >= 0) {
+                    throw e;
+                }
+                log.info("Node {} could not register; retrying in {} ms: {}", nodeId, pause.toMillis(), e.getMessage());
+                try {
+                    scheduler.sleep(pause);
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /**
+     * Sends one heartbeat or registration and schedules the next step. Never throws, because an exception would leave
+     * no step scheduled and silently stop the heartbeats.
+     */
+    void step() {
+        if (state.isTerminal()) {
+            return;
+        }
+        // Record the state of the credential files before the attempt. If the attempt fails, the listener may fix the
+        // files from its callback. longBackoff retries early only if the files differ from this recorded state.
+        List<String> stamps = calls.credentialStamps();
+        callLock.lock();
+        try {
+            notifier.warnIfExpiring(calls.credentials());
+            if (state == SessionState.REGISTERED) {
+                sendHeartbeat();
+            } else if (!state.isTerminal()) {
+                rejoin();
+            }
+        } catch (GatewayException e) {
+            if (e.hasReason("EPOCH_ENDED")) {
+                endWithEpoch();
+            } else if (isRevoked(e, stamps)) {
+                log.error("Node {} was revoked: {}", nodeId, e.getMessage());
+                end(SessionState.REMOVED);
+            } else if (!state.isTerminal()) {
+                if (state == SessionState.REGISTERED) {
+                    notifier.heartbeatLost(e);
+                }
+                notifier.recordFailure(e);
+                applyRetryDelay(e);
+                if (Failures.needsIntervention(e)) {
+                    Duration maxDelay = latest().map(known -> LongBackoff.maxDelay(known.nodeTimeout()))
+                            .orElse(LongBackoff.MAX_DELAY);
+                    longBackoff.schedule(maxDelay, e, stamps, this::step);
+                } else {
+                    scheduleStep(backoff.next(e, interval()));
+                }
+            }
+        } catch (Throwable e) { // The application's interceptors can throw anything.
+            if (!state.isTerminal()) {
+                log.error("Unexpected error in the session of node {}; the session continues", nodeId, e);
+                scheduleStep(interval());
+            }
+        } finally {
+            callLock.unlock();
+        }
+    }
+
+    /**
+     * A new node has nothing to stop, and receives the refusal as an exception instead. If the files have changed during
+     * the call, only the previous certificate may be revoked.
+     */
+    private boolean isRevoked(GatewayException failure, List<String> stampsBeforeCall) {
+        return failure.hasReason(Failures.REVOKED)
+                && (registration != null || memberOfEpoch != 0)
+                && stampsBeforeCall.equals(calls.credentialStamps());
+    }
+
+    /**
+     * Schedules {@link #step} to run after {@code delay}. If the gateway has requested a retry delay that ends later,
+     * the step runs when that delay ends.
+     */
+    private synchronized void scheduleStep(Duration delay) {
+        Duration retryDelay = Duration.ofNanos(retryNotBefore - scheduler.nanoTime());
+        scheduler.schedule(retryDelay.compareTo(delay) > 0 ? retryDelay : delay, this::step);
+    }
+
+    private synchronized void applyRetryDelay(GatewayException refusal) {
+        long until = scheduler.nanoTime() + Failures.retryAfterOrZero(refusal).toNanos();
+        if (until - retryNotBefore > 0) { // Only extend the wait, never shorten it.
+            retryNotBefore = until;
+        }
+    }
+
+    /**
+     * Called with the revision of every response that the client receives. If the revision's epoch is higher than the
+     * session's epoch, the session must register again (guarantee B5). In that case, this method schedules a heartbeat,
+     * whose response triggers the new registration. The heartbeat is sent immediately, unless the gateway has requested
+     * a retry delay. May be called from any thread.
+     */
+    public void onRevision(Revision revision) {
+        synchronized (this) {
+            Revision seen = lastSeen;
+            if (seen == null
+                    || revision.epoch() > seen.epoch()
+                    || !revision.registryId().equals(seen.registryId())) {
+                lastSeen = revision;
+            }
+        }
+        Registration latest = registration;
+        if (state == SessionState.REGISTERED && latest != null && revision.epoch() > latest.epoch()) {
+            scheduleStep(Duration.ZERO);
+        }
+    }
+
+    /** Brings the next heartbeat forward. May be called from any thread. */
+    public synchronized void sendHeartbeatSoon() {
+        if (state == SessionState.REGISTERED) {
+            isHeartbeatDue = true;
+            scheduleStep(Duration.ZERO);
+        }
+    }
+
+    /**
+     * Handles a broken heartbeat stream by scheduling the next heartbeat early. That heartbeat opens a new stream. May
+     * be called from any thread.
+     */
+    private void onStreamBroken(GatewayException cause, Duration pause) {
+        if (state == SessionState.REGISTERED) {
+            applyRetryDelay(cause);
+            scheduleStep(pause.compareTo(interval()) < 0 ? pause : interval());
+        }
+    }
+
+    private void sendHeartbeat() {
+        isHeartbeatDue = false;
+        HeartbeatResponse reply = heartbeats.send(heartbeatRequest(), deadline());
+        recordResponse();
+        Registration latest = Replies.withTiming(current(), reply);
+        registration = latest;
+        if (!reply.getStatus().equals("acknowledged")) {
+            handleNotFound(reply);
+        } else if (reply.getEpoch() > latest.epoch()) {
+            registerAgain();
+        } else {
+            awaitsFirstHeartbeat = false;
+            scheduleHeartbeat();
+        }
+    }
+
+    /**
+     * Returns whether {@code revision} has the same registry id as the session's registration, but a higher epoch. A
+     * higher epoch means that this node's cluster has been reset, or never finished bootstrapping.
+     */
+    private boolean hasEpochEnded(Revision revision) {
+        Registration latest = registration;
+        return latest != null
+                && revision.registryId().equals(latest.revision().registryId())
+                && revision.epoch() > latest.epoch();
+    }
+
+    private void handleNotFound(HeartbeatResponse reply) {
+        switch (reply.getEnded()) {
+            case SESSION_END_REPLACED -> end(SessionState.REPLACED);
+            case SESSION_END_REMOVED -> end(SessionState.REMOVED);
+            // RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
+            case SESSION_END_RESET -> {
+                if (memberOfEpoch != 0) {
+                    end(SessionState.EPOCH_ENDED);
+                } else {
+                    registerAgain();
+                }
+            }
+            default -> registerAgain();
+        }
+    }
+
+    /** Holds the monitor, so that a ready report takes effect either before the new session or not at all. */
+    private synchronized void beginSession() {
+        incarnation = freshIncarnation();
+    }
+
+    private void registerAgain() {
+        beginSession();
+        if (transitionTo(SessionState.REJOINING)) {
+            log.info("The registration of node {} is no longer valid; registering again", nodeId);
+            rejoin();
+        }
+    }
+
+    /** Registers again. Discards the details of an update that the gateway had not received and now refuses. */
+    private void rejoin() {
+        Registration renewed;
+        try {
+            renewed = attemptRegistration(deadline());
+        } catch (GatewayException e) {
+            if (!Failures.refusesDescription(e) || description.equals(acceptedDescription)) {
+                throw e;
+            }
+            log.warn("The update of node {} was refused; using the previous details: {}", nodeId, e.getMessage());
+            description = acceptedDescription;
+            renewed = attemptRegistration(deadline());
+        }
+        onRegistered(renewed);
+    }
+
+    private Registration attemptRegistration(Duration timeout) {
+        try {
+            return sendRegistration(timeout);
+        } catch (GatewayException e) {
+            if (Failures.hasCode(e, Status.Code.FAILED_PRECONDITION)
+                    && !e.hasReason("EPOCH_ENDED")
+                    && !e.hasReason("EPOCH_UNKNOWN")) {
+                return resolveInDoubt(e, timeout);
+            }
+            throw e;
+        }
+    }
+
+    /** Ends the session of a member that the gateway has refused, and removes its entry of the old epoch (B7). */
+    private void endWithEpoch() {
+        Registration latest = registration;
+        if (latest != null) {
+            leave(latest.incarnation());
+        }
+        end(SessionState.EPOCH_ENDED);
+    }
+
+    private Registration sendRegistration(Duration timeout) {
+        RegisterNodeRequest request = registrationRequest();
+        RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
+        acceptedDescription = description;
+        return Replies.registration(request.getIncarnation(), reply);
+    }
+
+    /**
+     * Handles the gateway's refusal of a retried registration. The refusal means that an earlier attempt succeeded but
+     * its response was lost, and that the resulting session (incarnation) has since ended.
+     *
+     * <p>This method sends a heartbeat to find out why that session ended. If the node was replaced or removed, the
+     * loop stops, because registering again would evict the newer process or undo the removal. If the session ended for
+     * any other reason, the node registers with a new incarnation.
+     */
+    private Registration resolveInDoubt(GatewayException refusal, Duration timeout) {
+        HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
+        SessionEnd cause = reply.getEnded();
+        if (cause == SessionEnd.SESSION_END_REPLACED
+                || cause == SessionEnd.SESSION_END_REMOVED
+                || (cause == SessionEnd.SESSION_END_RESET && memberOfEpoch != 0)) {
+            handleNotFound(reply);
+            throw refusal;
+        }
+        beginSession();
+        return sendRegistration(timeout);
+    }
+
+    private RegisterNodeRequest registrationRequest() {
+        NodeDescription details = description;
+        boolean joining = isJoining;
+        return RegisterNodeRequest.newBuilder()
+                .setNodeId(nodeId)
+                .setIpAddress(details.host())
+                .setPort(details.port())
+                .addAllCapabilities(details.capabilities())
+                .putAllMetadata(details.metadata())
+                .setIncarnation(incarnation)
+                .setMemberOfEpoch(memberOfEpoch)
+                .setJoining(joining)
+                .setUnready(isUnready && !joining)
+                .setLeaderIneligible(!isLeaderEligible)
+                .setHasDisk(hasDisk)
+                .setClientVersion(Version.current())
+                .build();
+    }
+
+    /**
+     * Replaces the node's address, capabilities and metadata within the current session. If the call fails transiently,
+     * the next registration sends the new values. If the call or the values are refused, the old values are kept. May
+     * be called from any thread.
+     */
+    public Registration update(NodeDescription changed) {
+        callLock.lock();
+        try {
+            if (state.isTerminal()) {
+                throw new IllegalStateException("the session of node " + nodeId + " has ended with state " + state);
+            }
+            NodeDescription before = description;
+            description = changed;
+            try {
+                return sendUpdate();
+            } catch (GatewayException e) {
+                description = e.isTransient() && !Failures.refusesDescription(e) ? changed : before;
+                if (e.hasReason("EPOCH_ENDED")) {
+                    scheduleStep(Duration.ZERO); // The heartbeat notices the new epoch, and ends the session.
+                }
+                throw e;
+            }
+        } finally {
+            callLock.unlock();
+        }
+    }
+
+    private Registration sendUpdate() {
+        Registration updated = sendRegistration(calls.deadline());
+        if (hasEpochEnded(updated.revision())) {
+            // The gateway counts the update as a registration in the new epoch. If that registration has received the
+            // grant, the next step repeats it, because a new session would lose the grant. Otherwise, the next step
+            // sends a heartbeat, whose response triggers a new registration.
+            if (updated.bootstrap()) {
+                transitionTo(SessionState.REJOINING);
+            }
+            scheduleStep(Duration.ZERO);
+        } else {
+            registration = updated;
+            sendHeartbeatSoon(); // The gateway ignores a broken stream unless it carried the latest renewal.
+        }
+        return updated;
+    }
+
+    private HeartbeatRequest heartbeatRequest() {
+        return HeartbeatRequest.newBuilder()
+                .setNodeId(nodeId)
+                .setIncarnation(incarnation)
+                .build();
+    }
+
+    private void onRegistered(Registration newRegistration) {
+        connectedSince = scheduler.nanoTime();
+        registration = newRegistration;
+        if (!transitionTo(SessionState.REGISTERED)) {
+            return;
+        }
+        recordResponse();
+        notifier.registered(newRegistration);
+        // The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
+        // first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        if (!awaitsFirstHeartbeat) {
+            isHeartbeatDue = true;
+        }
+        awaitsFirstHeartbeat = true;
+        scheduleHeartbeat();
+    }
+
+    /** The next heartbeat is due immediately after a request for one, or a higher epoch, during the last call. */
+    private synchronized void scheduleHeartbeat() {
+        Revision seen = lastSeen;
+        lastSeen = null;
+        scheduleStep(isHeartbeatDue || (seen != null && hasEpochEnded(seen)) ? Duration.ZERO : jittered(interval()));
+    }
+
+    private void end(SessionState finalState) {
+        if (transitionTo(finalState)) {
+            scheduler.close();
+            heartbeats.close();
+            notifier.sessionEnded(finalState);
+        }
+    }
+
+    private void recordResponse() {
+        if (outage().isPresent()) {
+            connectedSince = scheduler.nanoTime();
+        }
+        backoff.reset();
+        notifier.recordResponse();
+    }
+
+    private synchronized boolean transitionTo(SessionState next) {
+        if (state.isTerminal()) {
+            return false;
+        }
+        state = next;
+        return true;
+    }
+
+    /**
+     * Stops the loop. Returns true if the session was still active, in which case the caller must deregister the node,
+     * or false if the session had already ended.
+     */
+    public boolean close() {
+        boolean wasOpen = transitionTo(SessionState.CLOSED);
+        scheduler.close();
+        return wasOpen;
+    }
+
+    /** Stops the loop, and deregisters the node unless the session had already ended. Never throws. */
+    public void closeAndLeave() {
+        if (close()) {
+            leave(incarnation);
+        }
+    }
+
+    /**
+     * Deregisters the node and then closes the heartbeat stream. If the stream were closed first, the gateway would
+     * suspect that the node had failed.
+     */
+    private void leave(long sessionToEnd) {
+        RemoveNodeRequest request = RemoveNodeRequest.newBuilder()
+                .setNodeId(nodeId)
+                .setIncarnation(sessionToEnd)
+                .build();
+        // Clear the interrupt flag temporarily, because a pending interrupt would cancel the call immediately.
+        boolean interrupted = Thread.interrupted();
+        try {
+            calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request, LEAVE_DEADLINE);
+        } catch (Throwable e) { // The application's interceptors can throw anything.
+            log.warn(
+                    "Node {} could not deregister, so it stays registered until its lease expires: {}",
+                    nodeId,
+                    e.getMessage());
+        } finally {
+            heartbeats.close();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Makes later registrations declare that the node is a ready member of the given epoch. Returns false and changes
+     * nothing if the session that reported ready is no longer the current one.
+     */
+    public synchronized boolean markReady(long reportingIncarnation, long epoch) {
+        if (incarnation != reportingIncarnation) {
+            return false;
+        }
+        memberOfEpoch = epoch;
+        isJoining = false;
+        return true;
+    }
+
+    /** Makes later registrations declare whether the member has taken back its ready report (B9). */
+    void setUnready(boolean value) {
+        isUnready = value;
+    }
+
+    boolean isUnready() {
+        return isUnready;
+    }
+
+    public void setMemberOfEpoch(long epoch) {
+        memberOfEpoch = epoch;
+    }
+
+    boolean isMember() {
+        return memberOfEpoch != 0;
+    }
+
+    public void setHasDisk(boolean value) {
+        hasDisk = value;
+    }
+
+    boolean hasDisk() {
+        return hasDisk;
+    }
+
+    /** Returns how long the session has been registered without a failed heartbeat. */
+    public Duration connectedFor() {
+        return state() == SessionState.REGISTERED
+                ? Duration.ofNanos(scheduler.nanoTime() - connectedSince)
+                : Duration.ZERO;
+    }
+
+    public SessionState state() {
+        SessionState current = state;
+        return current == SessionState.REGISTERED && disconnectedSince().isPresent()
+                ? SessionState.DISCONNECTED
+                : current;
+    }
+
+    /** Returns the time at which the current outage began, or empty if no outage has been detected. */
+    public Optional<Instant> disconnectedSince() {
+        return notifier.outageStart();
+    }
+
+    /** Returns the cause of the current outage, or empty if no outage has been detected. */
+    public Optional<GatewayException> outage() {
+        return notifier.outage();
+    }
+
+    public long incarnation() {
+        return incarnation;
+    }
+
+    /**
+     * Returns the most recent successful registration. During re-registration, this is still the previous registration.
+     */
+    public Registration current() {
+        return Objects.requireNonNull(registration, "not registered yet");
+    }
+
+    /** Like {@link #current}, but returns empty before the first registration. */
+    public Optional<Registration> latest() {
+        return Optional.ofNullable(registration);
+    }
+
+    Duration interval() {
+        Registration latest = registration;
+        Duration requested = latest == null ? MAX_JOIN_BACKOFF : latest.heartbeatInterval();
+        return requested.compareTo(MIN_INTERVAL) > 0 ? requested : MIN_INTERVAL;
+    }
+
+    /**
+     * Returns the timeout for a heartbeat or re-registration: one heartbeat interval, but at least one second. After a
+     * whole interval without a response, retrying is better than waiting longer.
+     */
+    private Duration deadline() {
+        Duration interval = interval();
+        return interval.compareTo(MIN_DEADLINE) > 0 ? interval : MIN_DEADLINE;
+    }
+
+    /**
+     * Randomly varies the interval by up to 10%, so that nodes that started together do not keep sending heartbeats at
+     * the same moment.
+     */
+    private Duration jittered(Duration interval) {
+        return Duration.ofNanos(Math.round(interval.toNanos() * (0.9 + random.nextDouble() / 5)));
+    }
+
+    private long freshIncarnation() {
+        long fresh = 0;
+        while (fresh == 0) {
+            fresh = random.nextLong();
+        }
+        return fresh;
+    }
+}

@@ -1,0 +1,85 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.NodeStatus;
+import io.rollcall.client.Registration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Derives from a joining node's registration and its view of the namespace how the node must start (B3). */
+public final class StartFinder {
+    private StartFinder() {}
+
+    /**
+     * Returns the start, or empty if the node must wait.
+     *
+     * @param isReady whether the node has reported ready, so that its bootstrap grant has been used
+     */
+    public static Optional<ClusterStart> find(
+            Registration registration, Optional<ClusterView> latestView, boolean isReady) {
+        Optional<ClusterView> view = latestView.filter(known -> includes(known, registration));
+        if (view.isPresent() && isOutdated(registration, view.get())) {
+            return Optional.empty();
+        }
+        if (registration.bootstrap() && !isReady) {
+            return Optional.of(new ClusterStart(registration.epoch(), true, false, List.of()));
+        }
+        return view.map(known -> known.readyMembers().stream()
+                        .filter(node -> node.id() != registration.nodeId())
+                        .toList())
+                .filter(members -> !members.isEmpty())
+                .map(members -> new ClusterStart(registration.epoch(), false, false, members));
+    }
+
+    /** Returns whether both starts concern the same cluster. A voided grant can leave the epoch unchanged (B7). */
+    public static boolean isSameAttempt(ClusterStart one, ClusterStart other) {
+        return one.epoch() == other.epoch() && one.bootstrap() == other.bootstrap();
+    }
+
+    /** Returns whether the view proves that the registration's session or epoch has ended. */
+    public static boolean isOutdated(Registration registration, ClusterView view) {
+        return includes(view, registration)
+                && (view.bootstrap().epoch() != registration.epoch()
+                        || view.find(registration.nodeId())
+                                .filter(self -> self.incarnation() == registration.incarnation())
+                                .isEmpty());
+    }
+
+    /** Returns whether a leader-eligible joining node has neither a ready member nor an active bootstrap node. */
+    static boolean isStalled(Registration registration, ClusterView view) {
+        if (!includes(view, registration)
+                || isOutdated(registration, view)
+                || view.find(registration.nodeId())
+                        .filter(self -> self.joining() && self.leaderEligible())
+                        .isEmpty()) {
+            return false;
+        }
+        return view.bootstrap().confirmed()
+                ? view.readyMembers().isEmpty()
+                : view.find(view.bootstrap().nodeId().orElse(-1))
+                        .filter(holder -> holder.status() == NodeStatus.SUSPECTED)
+                        .isPresent();
+    }
+
+    static boolean hasLiveMember(ClusterView view) {
+        return view.allNodes().values().stream()
+                .anyMatch(node -> node.isLive() && node.leaderEligible() && !node.joining());
+    }
+
+    /** Returns whether the view is at least as recent as the registration. */
+    private static boolean includes(ClusterView view, Registration registration) {
+        return view.revision().registryId().equals(registration.revision().registryId())
+                && view.revision().number() >= registration.revision().number();
+    }
+
+    /** Completes the sentence "The node is waiting for". */
+    public static String describeWait(ClusterView view) {
+        if (!view.bootstrap().confirmed()) {
+            OptionalInt holder = view.bootstrap().nodeId();
+            return (holder.isPresent() ? "node " + holder.getAsInt() : "a node") + " to bootstrap the cluster";
+        }
+        return "a ready member of epoch " + view.bootstrap().epoch();
+    }
+}

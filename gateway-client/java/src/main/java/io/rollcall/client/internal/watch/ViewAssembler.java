@@ -1,0 +1,193 @@
+package io.rollcall.client.internal.watch;
+
+import io.rollcall.client.ClusterChange;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.Node;
+import io.rollcall.client.Revision;
+import io.rollcall.client.WatchListener;
+import io.rollcall.client.internal.concurrent.Callbacks;
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.v1.NodeInfo;
+import io.rollcall.v1.WatchChange;
+import io.rollcall.v1.WatchNodesRequest;
+import io.rollcall.v1.WatchNodesResponse;
+import io.rollcall.v1.WatchSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a {@link ClusterView} from the messages of a watch stream, and detects missing messages. While a new snapshot
+ * is being received, the previous view remains available. Only the watch's thread may use this class, except that any
+ * thread may call {@link #view}.
+ */
+public final class ViewAssembler {
+
+    /**
+     * Thrown when a message in the watch stream is missing or out of sequence. The watch then requests a new snapshot.
+     */
+    public static final class GapException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        GapException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    private volatile @Nullable ClusterView view;
+    /**
+     * A snapshot may arrive in several parts. This map collects the nodes received so far, and is null if no snapshot
+     * is in progress.
+     */
+    private @Nullable SortedMap<Integer, Node> parts;
+
+    private @Nullable Revision partsRevision;
+    /** Whether the next message on this stream must be a snapshot. */
+    private boolean awaitsSnapshot;
+
+    @Nullable
+    public ClusterView view() {
+        return view;
+    }
+
+    /**
+     * Prepares for a new stream, and returns the request that opens it. If there is a current view and
+     * {@code canResume} is true, the request resumes from the view's revision. In all other cases, the request asks for
+     * a snapshot.
+     */
+    public WatchNodesRequest begin(boolean canResume) {
+        parts = null;
+        partsRevision = null;
+        ClusterView current = view;
+        awaitsSnapshot = current == null || !canResume;
+        WatchNodesRequest.Builder request = WatchNodesRequest.newBuilder();
+        if (current != null && canResume) {
+            request.setAfterRevision(current.revision().number())
+                    .setRegistryId(current.revision().registryId())
+                    .setBranch(current.revision().branch());
+        }
+        return request.build();
+    }
+
+    /**
+     * Applies a message and notifies the listener of the changes.
+     *
+     * @throws GapException if an earlier message is missing, in which case the view is unchanged
+     */
+    public void apply(WatchNodesResponse message, WatchListener listener) {
+        Revision revision = Replies.revision(message);
+        switch (message.getEventCase()) {
+            case RESYNC -> {
+                awaitsSnapshot = true;
+                parts = null;
+            }
+            case SNAPSHOT -> applySnapshotPart(message.getSnapshot(), revision, listener);
+            case CHANGES -> applyChanges(message.getChanges().getChangesList(), revision, listener);
+            case PROGRESS -> checkProgress(revision);
+            case EVENT_NOT_SET -> throw new GapException("received an unknown kind of message");
+        }
+    }
+
+    private void applySnapshotPart(WatchSnapshot part, Revision revision, WatchListener listener) {
+        if (!awaitsSnapshot) {
+            throw new GapException("received an unexpected snapshot with no resync message before it");
+        }
+        SortedMap<Integer, Node> nodes = parts;
+        if (nodes == null) {
+            nodes = new TreeMap<>();
+            parts = nodes;
+            partsRevision = revision;
+        } else if (!revision.equals(partsRevision)) {
+            throw new GapException(
+                    "the snapshot parts have different revisions: " + partsRevision + " and " + revision);
+        }
+        for (NodeInfo node : part.getNodesList()) {
+            nodes.put(node.getNodeId(), Replies.node(node));
+        }
+        if (part.getComplete()) {
+            parts = null;
+            awaitsSnapshot = false;
+            ClusterView before = view;
+            ClusterView snapshot = new ClusterView(
+                    nodes,
+                    ClusterChange.Leader.of(part.getLeader()),
+                    ClusterChange.BootstrapState.of(part.getBootstrap()),
+                    revision);
+            view = snapshot;
+            Callbacks.notifyWatch(() -> listener.snapshot(snapshot));
+            ViewDifference.notifyListener(before, snapshot, listener);
+        }
+    }
+
+    private void applyChanges(List<WatchChange> messages, Revision revision, WatchListener listener) {
+        ClusterView before = requireView();
+        SortedMap<Integer, Node> nodes = new TreeMap<>(before.allNodes());
+        ClusterChange.Leader leader = before.leader();
+        ClusterChange.BootstrapState bootstrap = before.bootstrap();
+        List<ClusterChange> changes = new ArrayList<>(messages.size());
+        long last = before.revision().number();
+        for (WatchChange message : messages) {
+            if (message.getRevision() != ++last) {
+                throw new GapException(
+                        "received a change at revision " + message.getRevision() + " (expected: " + last + ")");
+            }
+            switch (message.getChangeCase()) {
+                case NODE -> {
+                    Node node = Replies.node(message.getNode());
+                    nodes.put(node.id(), node);
+                    changes.add(new ClusterChange.NodeChanged(last, node));
+                }
+                case REMOVED_NODE_ID -> {
+                    nodes.remove(message.getRemovedNodeId());
+                    changes.add(new ClusterChange.NodeRemoved(last, message.getRemovedNodeId()));
+                }
+                case LEADER -> {
+                    leader = ClusterChange.Leader.of(message.getLeader());
+                    changes.add(new ClusterChange.LeaderChanged(last, leader));
+                }
+                case BOOTSTRAP -> {
+                    bootstrap = ClusterChange.BootstrapState.of(message.getBootstrap());
+                    changes.add(new ClusterChange.BootstrapChanged(last, bootstrap));
+                }
+                case CHANGE_NOT_SET -> {} // A newer gateway's other kinds of changes only advance the revision.
+            }
+        }
+        if (messages.isEmpty()
+                || revision.number() != last
+                || !revision.registryId().equals(before.revision().registryId())) {
+            throw new GapException("the last change in a response has revision " + last
+                    + ", but the response itself reports revision " + revision);
+        }
+        ClusterView after = new ClusterView(nodes, leader, bootstrap, revision);
+        view = after;
+        if (!changes.isEmpty()) {
+            Callbacks.notifyWatch(() -> listener.changed(List.copyOf(changes), after));
+        }
+        ViewDifference.notifyListener(before, after, listener);
+    }
+
+    private void checkProgress(Revision revision) {
+        Revision expected = requireView().revision();
+        // Revision 0, the empty namespace, is on every branch, and each gateway reports its own branch for it.
+        boolean isSameBranch = revision.number() == 0
+                || revision.branch() == expected.branch()
+                || revision.branch() == 0
+                || expected.branch() == 0;
+        if (revision.number() != expected.number()
+                || !revision.registryId().equals(expected.registryId())
+                || !isSameBranch) {
+            throw new GapException("the gateway reports that the watch has reached revision " + revision
+                    + ", but this client is at revision " + expected);
+        }
+    }
+
+    private ClusterView requireView() {
+        ClusterView current = view;
+        if (current == null || awaitsSnapshot) {
+            throw new GapException("expected a snapshot, but received a different message");
+        }
+        return current;
+    }
+}

@@ -1,0 +1,126 @@
+package io.rollcall.client.internal.connection;
+
+import static io.rollcall.client.Eventually.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Attributes;
+import io.grpc.ManagedChannel;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyServerBuilder;
+import io.rollcall.client.Eventually;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.internal.session.HeartbeatStream;
+import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.testing.TestPorts;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HealthCheckRequest;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests when the channel to one gateway address opens and closes connections. */
+class ServerChannelTest {
+    private final AtomicInteger connections = new AtomicInteger();
+    private final List<ManagedChannel> dialed = new CopyOnWriteArrayList<>();
+    private FakeGateway gateway = startGateway(TestPorts.reserve());
+    private final ServerChannel server =
+            new ServerChannel(Target.parse("127.0.0.1:" + gateway.port()), new RecordingDialer());
+
+    private final class RecordingDialer implements Dialer {
+        @Override
+        public ManagedChannel dial(Target target) {
+            ManagedChannel channel = new PlaintextDialer(CallLimits.DEFAULT, List.of()).dial(target);
+            dialed.add(channel);
+            return channel;
+        }
+    }
+
+    private FakeGateway startGateway(int port) {
+        return FakeGateway.startWith(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+                .addTransportFilter(new ServerTransportFilter() {
+                    @Override
+                    public Attributes transportReady(Attributes attributes) {
+                        connections.incrementAndGet();
+                        return attributes;
+                    }
+                }));
+    }
+
+    @AfterEach
+    void close() {
+        server.shutdownNow();
+        gateway.close();
+    }
+
+    private void call() {
+        try {
+            GatewayServiceGrpc.newBlockingStub(server.channel()).healthCheck(HealthCheckRequest.getDefaultInstance());
+        } catch (StatusRuntimeException e) {
+            server.recordFailure(e.getStatus().getCode());
+            throw e;
+        }
+    }
+
+    private void missTwoDeadlines() {
+        server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
+        server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
+    }
+
+    @Test
+    void gateway_thatReturnsAfterFailedCalls_receivesTheNextCallAndOnlyOneConnection() {
+        gateway.close();
+        for (int i = 0; i < 8; i++) {
+            assertThatThrownBy(this::call).hasMessageStartingWith("UNAVAILABLE");
+        }
+        gateway = startGateway(gateway.port());
+
+        call();
+        // Start any connection attempt that gRPC has scheduled, instead of waiting for its backoff.
+        dialed.forEach(ManagedChannel::resetConnectBackoff);
+        call();
+
+        assertThat(connections).hasValue(1);
+        await().until(() -> dialed.stream().filter(c -> !c.isTerminated()).count() == 1);
+    }
+
+    @Test
+    void refusal_onAWorkingConnection_keepsTheConnection() {
+        gateway.fail();
+        assertThatThrownBy(this::call).hasMessageStartingWith("UNAVAILABLE");
+        gateway.recover();
+        call();
+
+        assertThat(connections).hasValue(1);
+    }
+
+    @Test
+    void stream_onAReplacedConnection_staysOpenUntilTheClientCloses() {
+        CompletableFuture<GatewayException> broken = new CompletableFuture<>();
+        new HeartbeatStream(server, (stream, cause) -> broken.complete(cause));
+        await().until(() -> gateway.openStreamCount() == 1);
+
+        missTwoDeadlines();
+        call();
+        assertThat(connections).hasValue(2);
+        assertThat(broken).isNotDone();
+
+        server.shutdownNow();
+        assertThat(broken).succeedsWithin(Eventually.TIMEOUT);
+    }
+
+    @Test
+    void channel_thatIsRetired_doesNotReconnect() {
+        server.retire();
+        missTwoDeadlines();
+
+        assertThatThrownBy(this::call).hasMessageStartingWith("UNAVAILABLE");
+        assertThat(server.isRetired()).isTrue();
+    }
+}

@@ -1,0 +1,109 @@
+package io.rollcall.client.internal.enrollment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.ManualScheduler;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.internal.connection.Failures;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class UpdateCheckTest {
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final List<String> reports = new ArrayList<>();
+    private final List<List<String>> renewals = new ArrayList<>();
+    private String installed = "1";
+    private String current = "1";
+    private boolean isNodePortUp = true;
+    private boolean isEnrollPortUp = true;
+
+    @BeforeEach
+    void start() {
+        new UpdateCheck(this::state, this::report, this::renew, scheduler, new Random(1)).schedule();
+    }
+
+    private Optional<EnrollmentState> state() {
+        return Optional.of(new EnrollmentState(
+                "alpha",
+                "node/1",
+                List.of(),
+                List.of(),
+                installed,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                Optional.empty(),
+                Optional.empty(),
+                NodeCredentials.fromDirectory(Path.of("node"))));
+    }
+
+    private List<String> report(EnrollmentState state) {
+        if (!isNodePortUp) {
+            throw Failures.from(Status.UNAVAILABLE);
+        }
+        reports.add(state.version());
+        return state.version().equals(current) ? List.of() : List.of("new:8091");
+    }
+
+    private void renew(List<String> addresses) {
+        renewals.add(addresses);
+        if (!isEnrollPortUp) {
+            throw new EnrollmentException("unreachable", true, "down", null);
+        }
+        installed = current;
+    }
+
+    private void run(int checks) {
+        for (int i = 0; i < checks; i++) {
+            assertThat(scheduler.delay()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(45));
+            scheduler.runNext();
+        }
+    }
+
+    @Test
+    void aChange_causesOneRenewalAtTheNewAddress_whichIsReportedSoon() {
+        run(2);
+        current = "2";
+        run(1);
+        assertThat(scheduler.delay()).isEqualTo(Duration.ofSeconds(15));
+        scheduler.runNext();
+        run(1);
+
+        assertThat(reports).containsExactly("1", "1", "1", "2", "2");
+        assertThat(renewals).containsExactly(List.of("new:8091"));
+    }
+
+    @Test
+    void aFailedRenewal_waitsForTheNextCheck() {
+        current = "2";
+        isEnrollPortUp = false;
+        run(20);
+
+        assertThat(renewals).hasSize(20);
+    }
+
+    @Test
+    void anUnavailableNodePort_causesARenewalAtTheSecondCheck_andThenAtEveryEighth() {
+        for (int outage = 0; outage < 2; outage++) {
+            isNodePortUp = false;
+            run(1);
+            assertThat(renewals).isEmpty();
+            run(8);
+            assertThat(renewals).hasSize(1);
+            run(1);
+            assertThat(renewals).hasSize(2);
+            renewals.clear();
+            isNodePortUp = true;
+            run(1);
+        }
+    }
+}
