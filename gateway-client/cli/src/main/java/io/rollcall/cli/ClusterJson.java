@@ -3,11 +3,12 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterView;
+import io.rollcall.client.LeaderConflict;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.Stats;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +19,7 @@ final class ClusterJson {
     private ClusterJson() {}
 
     static ObjectNode status(String namespace, ClusterView view, Stats stats) {
-        Leadership leadership = new Leadership(
-                view.leaderNode(), view.leader().term(), view.leader().conflict(), view.revision(), stats.age());
-        ObjectNode json = leadership(namespace, leadership)
-                .put("bootstrap", phase(view.bootstrap()))
+        ObjectNode json = cluster(namespace, view)
                 .put("bootstrap_policy", stats.bootstrapPolicy())
                 .put("gateway_uptime", stats.uptime().toSeconds());
         List<String> statuses =
@@ -31,6 +29,19 @@ final class ClusterJson {
             counts.put(status, Collections.frequency(statuses, status));
         }
         return json;
+    }
+
+    /** Returns the leader and the bootstrap state as in {@link #status}, and the live nodes as in the node list. */
+    static ObjectNode view(String namespace, ClusterView view) {
+        ObjectNode json = cluster(namespace, view);
+        view.nodes().values().stream().map(new NodeJson(view)::of).forEach(json.putArray("nodes")::add);
+        return json;
+    }
+
+    private static ObjectNode cluster(String namespace, ClusterView view) {
+        Leadership leadership =
+                new Leadership(view.leader(), view.term(), view.conflict(), view.revision(), Duration.ZERO);
+        return leadership(namespace, leadership).put("bootstrap", phase(view));
     }
 
     static ObjectNode leadership(String namespace, Leadership leadership) {
@@ -48,7 +59,7 @@ final class ClusterJson {
         return Json.object().put("node_id", node.id()).put("host", node.host()).put("port", node.port());
     }
 
-    static JsonNode conflict(Optional<Leadership.Conflict> conflict) {
+    static JsonNode conflict(Optional<LeaderConflict> conflict) {
         return conflict.<JsonNode>map(it -> Json.object()
                         .put("term", it.term())
                         .put("leader_id", it.leaderId())
@@ -57,10 +68,10 @@ final class ClusterJson {
                 .orElse(NullNode.getInstance());
     }
 
-    static String phase(ClusterChange.BootstrapState bootstrap) {
-        if (bootstrap.confirmed()) {
+    private static String phase(ClusterView view) {
+        if (view.bootstrapConfirmed()) {
             return "confirmed";
         }
-        return bootstrap.nodeId().isPresent() ? "granted" : "open";
+        return view.bootstrapNodeId().isPresent() ? "granted" : "open";
     }
 }

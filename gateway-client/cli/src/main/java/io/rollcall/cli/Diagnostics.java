@@ -260,8 +260,8 @@ final class Diagnostics implements AutoCloseable {
             try (NodeSession session = client.register(NodeDescription.of(client.localAddress(), 1))) {
                 return Finding.ok(
                         "registration",
-                        "as a test, node " + nodeId + " was registered in epoch " + session.epoch()
-                                + " and then removed");
+                        "as a test, node " + nodeId + " was registered in epoch "
+                                + session.registration().epoch() + " and then removed");
             }
         } catch (GatewayException e) {
             return Finding.failure("registration", String.valueOf(e.getMessage()));

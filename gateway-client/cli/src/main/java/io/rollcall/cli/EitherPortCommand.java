@@ -3,14 +3,10 @@ package io.rollcall.cli;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
-import io.rollcall.client.GatewayException;
 import io.rollcall.client.Stats;
-import io.rollcall.client.WatchListener;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -99,29 +95,13 @@ abstract class EitherPortCommand extends AdminCommand {
 
     /** Opens a watch briefly, because no other call returns the nodes, the leader and the bootstrap state together. */
     final ClusterView snapshot(GatewayClient client) throws InterruptedException {
-        CountDownLatch done = new CountDownLatch(1);
-        AtomicReference<@Nullable GatewayException> failure = new AtomicReference<>();
-        WatchListener listener = new WatchListener() {
-            @Override
-            public void snapshot(ClusterView view) {
-                done.countDown();
-            }
-
-            @Override
-            public void outage(GatewayException cause) {
-                failure.set(cause);
-                if (!cause.isTransient()) {
-                    done.countDown();
-                }
-            }
-        };
-        try (ClusterWatch watch = client.watch(listener)) {
-            done.await(gateway.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            return watch.view()
-                    .orElseThrow(() -> Objects.requireNonNullElse(
-                            failure.get(),
-                            new AdminException(
-                                    ExitCode.UNREACHABLE, "the gateway did not send the nodes within --timeout")));
+        ClusterWatch watch = client.watch();
+        try (watch) {
+            return watch.awaitView(view -> true, gateway.timeout());
+        } catch (TimeoutException e) {
+            throw watch.outage()
+                    .orElseThrow(() -> new AdminException(
+                            ExitCode.UNREACHABLE, "the gateway did not send the nodes within --timeout"));
         }
     }
 }

@@ -2,8 +2,8 @@ package io.rollcall.cli;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
-import io.rollcall.client.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentResult;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.client.internal.enrollment.Renewal;

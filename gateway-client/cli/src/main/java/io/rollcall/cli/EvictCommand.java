@@ -85,7 +85,7 @@ final class EvictCommand extends EitherPortCommand {
                     "nothing was changed: a node has restarted in the meantime; check it, and try again");
         }
         for (Node node : nodes) {
-            if (!client.remove(node.id())) {
+            if (!client.evict(node.id())) {
                 throw notRegistered(client, node.id());
             }
             NodeChange.print(
@@ -120,7 +120,7 @@ final class EvictCommand extends EitherPortCommand {
                 .filter(Node::isLive)
                 .map(node -> new Consequences.RunningNode(
                         "node/" + node.id(),
-                        view.leaderNode().equals(Optional.of(node)),
+                        view.leader().equals(Optional.of(node)),
                         node.metadata().containsKey(SupervisorStatus.ROLE_KEY)))
                 .toList();
         return Stream.concat(Consequences.ofStopping(running).stream(), Stream.of(Consequences.OF_EVICTION))

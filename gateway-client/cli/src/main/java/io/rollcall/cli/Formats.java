@@ -66,11 +66,6 @@ final class Formats {
                 + cause.getMessage();
     }
 
-    /** Returns the node's host and port, such as {@code 10.0.0.7:5000} or {@code [fd00::7]:5000}. */
-    static String address(Node node) {
-        return HostPort.text(node.host(), node.port());
-    }
-
     /** Returns an empty string for a node that is not registered. */
     static String address(JsonNode node) {
         return node.has("port")
@@ -96,7 +91,7 @@ final class Formats {
 
     /** Returns the number of nodes with the status "active". The gateway's own count includes suspected nodes. */
     static int activeCount(Stats stats) {
-        return stats.active() - stats.suspected();
+        return stats.activeNodes() - stats.suspectedNodes();
     }
 
     static Map<String, Object> revision(Revision revision) {

@@ -109,7 +109,7 @@ final class GatewayOptions {
 
     /** @throws IllegalArgumentException if the options do not specify all four credential files */
     NodeCredentials files() {
-        return new NodeCredentials(
+        return NodeCredentials.of(
                 file(certificate, "--cert", NodeCredentials::certificate),
                 file(key, "--key-file", NodeCredentials::key),
                 file(caCertificates, "--cacert", NodeCredentials::caCertificates),

@@ -2,7 +2,6 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
@@ -23,7 +22,6 @@ final class NodeJson {
     private record Wait(String reason, String summary) {}
 
     private final ClusterView view;
-    private final ClusterChange.BootstrapState bootstrap;
 
     /** The node that holds an unconfirmed grant and has not reported ready yet. */
     private final Optional<Node> creator;
@@ -33,13 +31,13 @@ final class NodeJson {
 
     NodeJson(ClusterView view) {
         this.view = view;
-        bootstrap = view.bootstrap();
-        creator = bootstrap.confirmed()
+        creator = view.bootstrapConfirmed()
                 ? Optional.empty()
-                : view.find(bootstrap.nodeId().orElse(-1)).filter(Node::joining);
+                : view.find(view.bootstrapNodeId().orElse(-1)).filter(Node::joining);
         String awaited = creator.map(node -> "bootstrap node " + node.id()).orElse("the bootstrap");
-        waitForCluster =
-                bootstrap.confirmed() ? waitForMembers(view) : new Wait("bootstrap_pending", "waiting for " + awaited);
+        waitForCluster = view.bootstrapConfirmed()
+                ? waitForMembers(view)
+                : new Wait("bootstrap_pending", "waiting for " + awaited);
     }
 
     JsonNode of(Node node) {
@@ -56,8 +54,8 @@ final class NodeJson {
                 .put("epoch", node.epoch());
         new TreeMap<>(node.metadata()).forEach(json.putObject("metadata")::put);
         json.put("client_version", node.clientVersion().orElse(null))
-                .put("leader", view.leader().nodeId().equals(OptionalInt.of(node.id())))
-                .put("bootstrap_node", bootstrap.nodeId().equals(OptionalInt.of(node.id())))
+                .put("leader", view.leaderId().equals(OptionalInt.of(node.id())))
+                .put("bootstrap_node", view.bootstrapNodeId().equals(OptionalInt.of(node.id())))
                 .put("ready", node.isLive() && !node.joining() && !node.unready() && wait.isEmpty())
                 .put("joining", node.joining())
                 .put("leader_eligible", node.leaderEligible())
@@ -65,10 +63,6 @@ final class NodeJson {
         wait.ifPresent(
                 it -> json.putObject("waiting").put("reason", it.reason()).put("summary", it.summary()));
         return json;
-    }
-
-    boolean isWaiting(Node node) {
-        return waitOf(node).isPresent();
     }
 
     private Optional<Wait> waitOf(Node node) {
@@ -80,13 +74,13 @@ final class NodeJson {
                 && SupervisorStatus.of(node.metadata()).describeWait().isPresent()) {
             return Optional.of(new Wait(SERVER_STOPPED, "server stopped"));
         }
-        if (node.unready() && node.epoch() == bootstrap.epoch()) {
+        if (node.unready() && node.epoch() == view.epoch()) {
             return Optional.of(new Wait("unready", "unready"));
         }
         if (!node.leaderEligible()) {
             return node.joining() ? Optional.of(JOINING) : Optional.empty();
         }
-        if (node.epoch() != bootstrap.epoch()) {
+        if (node.epoch() != view.epoch()) {
             return Optional.of(new Wait("earlier_epoch", "registered in an earlier epoch"));
         }
         if (creator.filter(it -> it.id() == node.id()).isPresent()) {
@@ -100,9 +94,7 @@ final class NodeJson {
             return JOINING;
         }
         boolean hasSuspectedMember = view.nodes().values().stream()
-                .anyMatch(node -> node.leaderEligible()
-                        && !node.joining()
-                        && node.epoch() == view.bootstrap().epoch());
+                .anyMatch(node -> node.leaderEligible() && !node.joining() && node.epoch() == view.epoch());
         return hasSuspectedMember
                 ? new Wait("members_suspected", "waiting for suspected or unready members")
                 : new Wait(NO_READY_MEMBER, "no ready member left");

@@ -98,7 +98,7 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
     private boolean matchesSearch(Node node) {
         String text = search.strip();
         List<String> details = new ArrayList<>(node.capabilities());
-        details.add(Formats.address(node));
+        details.add(node.address());
         node.metadata().forEach((key, value) -> details.add(key + "=" + value));
         return Integer.toString(node.id()).startsWith(text)
                 || text.equals("node/" + node.id())

@@ -5,6 +5,7 @@ import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.process.SupervisorStatus;
+import io.rollcall.text.FieldRules;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ final class NodeOptions {
                     + "' (expected: :PORT or HOST:PORT, with a port from 1 to 65535 and an IPv6 address in brackets)");
         }
         host().ifPresent(NodeOptions::advertisable);
+        new FieldRules(IllegalArgumentException::new).checkDetails(capabilities, metadata);
         if (metadata.keySet().stream().anyMatch(key -> key.startsWith(SupervisorStatus.PREFIX))) {
             throw new IllegalArgumentException("--metadata: keys that start with 'rollcall.' are reserved");
         }
@@ -57,7 +59,9 @@ final class NodeOptions {
             warnings.accept("other machines cannot reach this node at the loopback address " + host
                     + "; if they need to, pass --address HOST" + address);
         }
-        return new NodeDescription(advertisable(host), port(), capabilities, metadata, 0, true);
+        return NodeDescription.of(advertisable(host), port())
+                .capabilities(capabilities.toArray(String[]::new))
+                .metadata(metadata);
     }
 
     private static String advertisable(String host) {

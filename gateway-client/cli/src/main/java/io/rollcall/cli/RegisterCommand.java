@@ -126,7 +126,7 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
     }
 
     @Override
-    public void removed() {
+    public void evicted() {
         terminate("removed", "this node was evicted or revoked");
     }
 

@@ -48,7 +48,7 @@ final class ResetCommand extends EitherPortCommand.OnCluster {
     void run(GatewayClient client) {
         Stats stats = stats(client);
         long epoch = stats.revision().epoch();
-        reset(client.namespace(), epoch, stats.active(), force -> client.resetBootstrap(reason, force, epoch));
+        reset(client.namespace(), epoch, stats.activeNodes(), force -> client.resetBootstrap(reason, force, epoch));
     }
 
     /** @param request ends the given epoch, and receives whether to do so while nodes are running */

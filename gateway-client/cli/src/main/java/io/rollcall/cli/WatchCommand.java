@@ -1,23 +1,21 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
-import io.rollcall.client.Node;
-import io.rollcall.client.Revision;
 import io.rollcall.client.WatchListener;
 import io.rollcall.process.StopSignal;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,7 +25,8 @@ import picocli.CommandLine.Option;
         name = "watch",
         description = {
             "Watches the nodes and the leader for changes.",
-            "Prints the current state and then each change until interrupted. Reconnects after an outage.",
+            "Prints the current state and then the differences until interrupted. Reconnects after an outage.",
+            "With --json, each line with the event 'view' has the leader and all live nodes, and replaces the previous one.",
             "Fails if the gateway refuses to start the watch."
         },
         footer = "  rollcall node watch --json")
@@ -39,11 +38,12 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
 
     private final CountDownLatch shutdown = new CountDownLatch(1);
     private volatile @Nullable GatewayException refusal;
+    private volatile String namespace = "";
 
     // Only the watch's thread uses these fields.
-    private boolean hasStarted;
-    private int changeCount;
-    private Map<Integer, String> waits = Map.of();
+    private @Nullable ClusterView previous;
+    private long changeCount;
+    private Set<String> lines = Set.of();
 
     @Override
     public Integer call() throws Exception {
@@ -53,6 +53,7 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     private int run() throws InterruptedException {
         output.onWriteError(shutdown::countDown);
         try (GatewayClient client = gateway.open()) {
+            namespace = client.namespace();
             client.watch(this);
             shutdown.await();
             if (refusal != null) {
@@ -63,86 +64,43 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     }
 
     @Override
-    public void snapshot(ClusterView view) {
-        hasStarted = true;
-        NodeJson nodes = new NodeJson(view);
-        view.nodes().values().forEach(node -> printNode(nodes.of(node)));
-        view.leaderNode().ifPresent(node -> printLeader(view.leader()));
-        waits = Map.of();
-        printWaits(view, nodes);
-        Revision revision = view.revision();
-        Map<String, Object> json = event("snapshot");
-        json.putAll(Formats.revision(revision));
-        print(json, view.nodes().size() + " nodes at revision " + revision.number() + ", epoch " + revision.epoch());
-        if (changeCount >= count) {
-            shutdown.countDown();
+    public void viewChanged(ClusterView view) {
+        if (shutdown.getCount() == 0) {
+            return;
         }
-    }
-
-    @Override
-    public void changed(List<ClusterChange> changed, ClusterView view) {
-        NodeJson nodes = new NodeJson(view);
-        for (ClusterChange change : changed) {
-            if (changeCount < count) {
-                changeCount++;
-                print(change, nodes);
-            }
-        }
-        if (changeCount >= count) {
-            shutdown.countDown();
+        if (output.isJson()) {
+            Map<String, Object> json = event("view");
+            ClusterJson.view(namespace, view).forEachEntry(json::put);
+            output.json(json);
         } else {
-            printWaits(view, nodes);
+            printDifferences(view);
+        }
+        if (previous != null) {
+            changeCount +=
+                    Math.max(1, view.revision().number() - previous.revision().number());
+        }
+        previous = view;
+        if (changeCount >= count) {
+            shutdown.countDown();
         }
     }
 
-    /** Prints the waits that are new. A node's wait also depends on the other nodes and on the bootstrap state. */
-    private void printWaits(ClusterView view, NodeJson nodes) {
-        Map<Integer, String> before = waits;
-        waits = new HashMap<>();
-        for (Node node :
-                view.allNodes().values().stream().filter(nodes::isWaiting).toList()) {
-            JsonNode fields = nodes.of(node);
-            String progress = Formats.progress(fields);
-            waits.put(node.id(), progress);
-            if (!progress.equals(before.get(node.id()))) {
-                Map<String, Object> json = event("waiting");
-                json.put("node_id", node.id());
-                json.put("waiting", fields.path("waiting"));
-                print(json, "node " + node.id() + ": " + progress);
-            }
+    /** Compares the lines of whole views, because a node's line also depends on the other nodes. */
+    private void printDifferences(ClusterView view) {
+        NodeJson nodes = new NodeJson(view);
+        Set<String> before = lines;
+        lines = new LinkedHashSet<>();
+        view.allNodes().values().forEach(node -> lines.add(nodeText(nodes.of(node))));
+        lines.add(leaderText(view));
+        lines.add(bootstrapText(view));
+        lines.stream().filter(line -> !before.contains(line)).forEach(this::print);
+        if (previous == null) {
+            print(view.nodes().size() + " nodes at revision " + view.revision().number());
+        } else {
+            previous.allNodes().keySet().stream()
+                    .filter(id -> !view.allNodes().containsKey(id))
+                    .forEach(id -> print("node " + id + " is no longer listed"));
         }
-    }
-
-    private void print(ClusterChange change, NodeJson nodes) {
-        if (change instanceof ClusterChange.NodeChanged it) {
-            printNode(nodes.of(it.node()));
-        } else if (change instanceof ClusterChange.NodeRemoved it) {
-            Map<String, Object> json = event("removed");
-            json.put("node_id", it.nodeId());
-            print(json, "node " + it.nodeId() + " removed");
-        } else if (change instanceof ClusterChange.LeaderChanged it) {
-            printLeader(it.leader());
-        } else if (change instanceof ClusterChange.BootstrapChanged it) {
-            Map<String, Object> json = event("bootstrap");
-            json.put("epoch", it.bootstrap().epoch());
-            json.put("node_id", Formats.idOrNull(it.bootstrap().nodeId()));
-            json.put("bootstrap", ClusterJson.phase(it.bootstrap()));
-            print(json, bootstrapText(it.bootstrap()));
-        }
-    }
-
-    private void printNode(JsonNode node) {
-        Map<String, Object> json = event("node");
-        json.put("node", node);
-        print(json, nodeText(node));
-    }
-
-    private void printLeader(ClusterChange.Leader leader) {
-        Map<String, Object> json = event("leader");
-        json.put("leader_id", Formats.idOrNull(leader.nodeId()));
-        json.put("term", leader.term());
-        json.put("conflict", ClusterJson.conflict(leader.conflict()));
-        print(json, leaderText(leader));
     }
 
     @Override
@@ -156,7 +114,7 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     @Override
     public void outage(GatewayException cause) {
         // A later refusal is retried, because credentials that have worked are usually about to be renewed.
-        if (!hasStarted && !cause.isTransient()) {
+        if (previous == null && !cause.isTransient()) {
             refusal = cause;
             shutdown.countDown();
             return;
@@ -171,6 +129,10 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
         print(event("recovered"), "reconnected to the gateway");
     }
 
+    private void print(String text) {
+        print(Map.of(), text);
+    }
+
     private void print(Map<String, Object> json, String text) {
         output.print(json, TIME_FORMAT.format(LocalTime.now(ZoneId.systemDefault())) + "  " + text);
     }
@@ -183,25 +145,26 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
         List<String> roles = Formats.roles(node);
         return "node " + node.path("node_id").asInt() + " "
                 + node.path("status").asText()
-                + (roles.isEmpty() ? "" : " (" + String.join(", ", roles) + ")") + " at " + Formats.address(node) + " "
-                + String.join(",", Formats.capabilities(node));
+                + (roles.isEmpty() ? "" : " (" + String.join(", ", roles) + ")") + " at " + Formats.address(node)
+                + (" " + String.join(",", Formats.capabilities(node))).stripTrailing()
+                + (node.hasNonNull("waiting") ? ": " + Formats.progress(node) : "");
     }
 
-    private static String leaderText(ClusterChange.Leader leader) {
-        return (leader.nodeId().isEmpty()
+    private static String leaderText(ClusterView view) {
+        return (view.leaderId().isEmpty()
                         ? "no leader"
-                        : "node " + leader.nodeId().getAsInt() + " is the leader")
-                + (leader.term() == 0 ? "" : ", term " + leader.term())
-                + Formats.conflict(ClusterJson.conflict(leader.conflict()))
+                        : "node " + view.leaderId().getAsInt() + " is the leader")
+                + (view.term() == 0 ? "" : ", term " + view.term())
+                + Formats.conflict(ClusterJson.conflict(view.conflict()))
                         .map(conflict -> "; conflict: " + conflict)
                         .orElse("");
     }
 
-    private static String bootstrapText(ClusterChange.BootstrapState bootstrap) {
-        String state = bootstrap.nodeId().isPresent()
-                ? (bootstrap.confirmed() ? "bootstrapped by node " : "waiting to be bootstrapped by node ")
-                        + bootstrap.nodeId().getAsInt()
-                : bootstrap.confirmed() ? "bootstrapped" : "not bootstrapped";
-        return "epoch " + bootstrap.epoch() + ": " + state;
+    private static String bootstrapText(ClusterView view) {
+        String state = view.bootstrapNodeId().isPresent()
+                ? (view.bootstrapConfirmed() ? "bootstrapped by node " : "waiting to be bootstrapped by node ")
+                        + view.bootstrapNodeId().getAsInt()
+                : view.bootstrapConfirmed() ? "bootstrapped" : "not bootstrapped";
+        return "epoch " + view.epoch() + ": " + state;
     }
 }

@@ -64,7 +64,7 @@ final class XdsStatusCommand extends GatewayCommand {
                 excluded.put(node, "registered without an IP address");
                 continue;
             }
-            Node other = publishedByAddress.putIfAbsent(Formats.address(node), node);
+            Node other = publishedByAddress.putIfAbsent(node.address(), node);
             if (other != null) {
                 excluded.put(node, "has the same address as node " + other.id());
             }
@@ -86,7 +86,7 @@ final class XdsStatusCommand extends GatewayCommand {
         return List.of(
                 Integer.toString(node.id()),
                 Formats.status(node),
-                Formats.address(node),
+                node.address(),
                 excluded == null ? "published" : "excluded: " + excluded);
     }
 }

@@ -62,7 +62,7 @@ class DiagnosticsTest {
             List<Supplier<Diagnostics.Finding>> steps = diagnostics.steps(true, false);
 
             assertThat(steps.get(steps.size() - 1).get().message()).contains("was registered in epoch 2");
-            assertThat(member.stats().bootstrapped()).isFalse();
+            assertThat(member.stats().bootstrapInitiated()).isFalse();
         }
     }
 

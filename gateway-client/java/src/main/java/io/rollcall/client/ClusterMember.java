@@ -2,14 +2,17 @@ package io.rollcall.client;
 
 import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.concurrent.Waiter;
+import io.rollcall.client.internal.connection.ReplyObserver;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.internal.session.EpochRequester;
 import io.rollcall.client.internal.session.MemberReports;
 import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.client.internal.session.StartFinder;
+import io.rollcall.client.internal.watch.WatchLoop;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * its listener also receives {@link SessionListener#epochEnded}. To start again, leave the old cluster, close the
  * member and create a new one.
  *
- * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, {@link #update} and
- * {@link #close} block. The listener may call {@code close}, but must not wait in the other blocking methods.
+ * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException} and {@link #close} block.
+ * A listener may call {@code close}, but must not wait in the other blocking methods.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -54,8 +58,9 @@ public final class ClusterMember implements AutoCloseable {
     private final SessionLoop loop;
     private final MemberReports reports;
     private final EpochRequester requester;
+    private final WatchLoop watchLoop;
     private final ClusterWatch watch;
-    private final Consumer<Revision> observer;
+    private final ReplyObserver observer;
     private final Consumer<ClusterMember> onClose;
 
     /** Serializes the writes to the epoch file and to the fields below. Background threads never acquire this lock. */
@@ -85,31 +90,27 @@ public final class ClusterMember implements AutoCloseable {
         this.calls = calls;
         this.epochFile = epochFile;
         this.onClose = onClose;
-        this.waiter = new Waiter(nodeId);
+        this.waiter = new Waiter("node " + nodeId);
         this.loop = client.newLoop(description, listener, new SystemScheduler(), new SecureRandom());
         this.reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
         this.requester = new EpochRequester(calls, loop, new SystemScheduler());
-        this.observer = loop::onRevision;
+        this.observer = (revision, reply) -> loop.onRevision(revision);
         loop.setHasDisk(epochFile != null);
         content.ifPresent(this::remember);
-        this.watch = client.watch(new WatchListener() {
-            @Override
-            public void snapshot(ClusterView view) {
-                loop.onRevision(view.revision());
-                reports.onView(view, nodeId);
-                requester.onView(view);
-                onChange(Optional.of(view));
-            }
+        this.watchLoop = new WatchLoop(calls, new SystemScheduler(), new SecureRandom());
+        this.watch = new ClusterWatch(watchLoop, this::onView, watchLoop::close);
+    }
 
-            @Override
-            public void changed(List<ClusterChange> changes, ClusterView view) {
-                snapshot(view);
-            }
-        });
+    private void onView(ClusterView view) {
+        loop.onView(view);
+        reports.onView(view, nodeId);
+        requester.onView(view);
+        onChange(Optional.of(view));
     }
 
     void register() {
         calls.addObserver(observer);
+        watchLoop.start();
         loop.startJoining(() -> {
             reports.sendSoon();
             onChange(view());
@@ -155,6 +156,30 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the namespace's latest known state, which is kept during an outage, or empty if none is known yet. */
     public Optional<ClusterView> view() {
         return watch.view();
+    }
+
+    /**
+     * Passes this member's views to the listener, without a second stream to the gateway. If there already is a view,
+     * the listener receives it on this thread. Closing the result removes only the listener.
+     */
+    public ClusterWatch watch(WatchListener listener) {
+        return new ClusterWatch(watchLoop, listener, () -> {});
+    }
+
+    /**
+     * Like {@link ClusterWatch#awaitView}, but also fails when the session ends.
+     *
+     * @throws EpochEndedException if the member has ended with its epoch
+     * @throws IllegalStateException if the member was closed, replaced or evicted
+     */
+    public ClusterView awaitView(Predicate<ClusterView> condition, Duration timeout)
+            throws InterruptedException, TimeoutException {
+        return await(timeout, () -> watch.findView(condition), watch::describeWait);
+    }
+
+    /** Returns the time at which the current outage began, like {@link NodeSession#disconnectedSince}. */
+    public Optional<Instant> disconnectedSince() {
+        return loop.disconnectedSince();
     }
 
     /** The application's code that creates or joins the cluster, and may throw {@code E}. */
@@ -210,7 +235,7 @@ public final class ClusterMember implements AutoCloseable {
      * @throws TimeoutException with a message that states what the node is waiting for
      * @throws GatewayException if the gateway refuses the first registration, for example because of the credentials
      * @throws EpochEndedException if the member has ended with its epoch
-     * @throws IllegalStateException if the member was closed, replaced or removed
+     * @throws IllegalStateException if the member was closed, replaced or evicted
      * @throws UncheckedIOException if the epoch file cannot be written
      */
     public ClusterStart awaitStart(Duration timeout) throws InterruptedException, TimeoutException {
@@ -295,7 +320,7 @@ public final class ClusterMember implements AutoCloseable {
      * @throws EpochEndedException if the node must discard the cluster that it has created or joined
      * @throws TimeoutException if there is no acknowledgment yet. The report is still retried.
      * @throws GatewayException if the gateway refuses the first registration
-     * @throws IllegalStateException if the member was closed, replaced or removed
+     * @throws IllegalStateException if the member was closed, replaced or evicted
      * @throws UncheckedIOException if the epoch file cannot be written
      */
     public void reportReady(ClusterStart start, Duration timeout) throws InterruptedException, TimeoutException {
@@ -333,15 +358,11 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Replaces the node's address, capabilities and metadata, like {@link NodeSession#update}.
+     * Replaces the node's address, capabilities and metadata in the background, like {@link NodeSession#update}.
      *
-     * @throws GatewayException if the gateway refused the call or was unreachable
-     * @throws IllegalStateException if the node has not registered yet, or its session has ended
+     * @throws IllegalStateException if the session has ended
      */
     public void update(NodeDescription description) {
-        if (loop.latest().isEmpty()) {
-            throw new IllegalStateException("node " + nodeId + " has not registered yet");
-        }
         loop.update(description);
     }
 

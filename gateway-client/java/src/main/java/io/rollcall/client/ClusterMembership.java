@@ -31,7 +31,7 @@ public final class ClusterMembership {
                 GatewayClient.DEFAULT_REGISTRATION_TIMEOUT,
                 new SystemScheduler(),
                 new SecureRandom(),
-                DiscoverySession::new);
+                (calls, loop) -> new DiscoverySession(calls, loop, new SystemScheduler()));
         return session;
     }
 

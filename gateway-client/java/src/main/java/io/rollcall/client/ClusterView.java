@@ -3,6 +3,7 @@ package io.rollcall.client;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -11,12 +12,21 @@ import java.util.TreeMap;
  *
  * @param allNodes the nodes by id, including failed nodes that the gateway has not removed yet. To find peers, use
  *     {@link #nodes}.
- * @param revision the namespace's revision at this point. The revision includes the cluster's epoch.
+ * @param leaderId the id of the node that was reported as the leader, or empty if there is none
+ * @param term the recorded Raft term, or 0 if there is none. The term is kept when the leader's lease expires.
+ * @param conflict present if two different nodes were reported as the leader for this term
+ * @param epoch the bootstrap epoch, which increases each time the cluster has to be bootstrapped again
+ * @param bootstrapNodeId the id of the node that received this epoch's grant, or empty if there is none or it is unknown
+ * @param bootstrapConfirmed whether the grant is final, so that no other node can bootstrap in this epoch (B3)
  */
 public record ClusterView(
         SortedMap<Integer, Node> allNodes,
-        ClusterChange.Leader leader,
-        ClusterChange.BootstrapState bootstrap,
+        OptionalInt leaderId,
+        long term,
+        Optional<LeaderConflict> conflict,
+        long epoch,
+        OptionalInt bootstrapNodeId,
+        boolean bootstrapConfirmed,
         Revision revision) {
 
     public ClusterView {
@@ -35,11 +45,11 @@ public record ClusterView(
      * nodes of the current epoch that are ready and not suspected. The list is empty until the bootstrap is confirmed.
      */
     public List<Node> readyMembers() {
-        if (!bootstrap.confirmed()) {
+        if (!bootstrapConfirmed) {
             return List.of();
         }
         return allNodes.values().stream()
-                .filter(node -> node.status() == NodeStatus.ACTIVE && node.epoch() == bootstrap.epoch())
+                .filter(node -> node.status() == NodeStatus.ACTIVE && node.epoch() == epoch)
                 .filter(node -> node.leaderEligible() && !node.joining() && !node.unready())
                 .toList();
     }
@@ -50,7 +60,7 @@ public record ClusterView(
     }
 
     /** Returns the node that is the leader, or empty if no leader is known. */
-    public Optional<Node> leaderNode() {
-        return leader.nodeId().isPresent() ? find(leader.nodeId().getAsInt()) : Optional.empty();
+    public Optional<Node> leader() {
+        return leaderId.isPresent() ? find(leaderId.getAsInt()) : Optional.empty();
     }
 }

@@ -1,11 +1,9 @@
 package io.rollcall.client;
 
-import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.connection.RetryingCalls;
-import io.rollcall.client.internal.session.LeaderReports;
+import io.rollcall.client.internal.session.LegacyLeaderReports;
 import io.rollcall.client.internal.session.SessionLoop;
-import io.rollcall.v1.GatewayServiceGrpc;
-import io.rollcall.v1.UpdateLeaderResponse;
 import java.util.OptionalLong;
 
 /**
@@ -13,8 +11,12 @@ import java.util.OptionalLong;
  * and has no ready step (B6). This class is thread-safe.
  */
 public final class DiscoverySession extends NodeSession {
-    DiscoverySession(RetryingCalls calls, SessionLoop loop) {
+    private final LegacyLeaderReports reports;
+
+    DiscoverySession(RetryingCalls calls, SessionLoop loop, SessionScheduler reportScheduler) {
         super(calls, loop);
+        reports = new LegacyLeaderReports(calls, loop, reportScheduler);
+        reports.start();
     }
 
     /**
@@ -25,9 +27,9 @@ public final class DiscoverySession extends NodeSession {
     }
 
     /**
-     * Reports to the gateway which node is the leader. Blocks for at most the client's deadline. After accepting a
-     * report, the gateway chooses no other bootstrap node in the current epoch. An accepted report that includes a term
-     * also has the effect of {@link #markJoined}.
+     * Reports to the gateway which node is the leader, and waits for the reply. An accepted report that includes a term
+     * also has the effect of {@link #markJoined}. If this node reports itself and later loses its lease, the session
+     * repeats the report, unless the client has seen another leader, term or epoch since.
      *
      * @param leaderId the id of this node or of another member
      * @param term the Raft term in which the leader was elected, at least 1
@@ -35,13 +37,7 @@ public final class DiscoverySession extends NodeSession {
      *     not cause an exception; check {@link LeaderReport#accepted}.
      */
     public LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        UpdateLeaderResponse reply = calls.call(
-                GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReports.request(leaderId, loop.incarnation(), term));
-        LeaderReport report = Replies.leaderReport(reply);
-        if (report.accepted() && term.isPresent()) {
-            loop.setMemberOfEpoch(reply.getEpoch());
-        }
-        return report;
+        return reports.report(leaderId, term);
     }
 
     /**
@@ -51,6 +47,12 @@ public final class DiscoverySession extends NodeSession {
      * see {@link SessionListener#epochEnded}.
      */
     public void markJoined() {
-        loop.setMemberOfEpoch(epoch());
+        loop.setMemberOfEpoch(registration().epoch());
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        reports.close();
     }
 }

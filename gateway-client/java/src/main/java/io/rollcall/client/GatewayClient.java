@@ -14,6 +14,7 @@ import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.credentials.SpiffeId;
 import io.rollcall.client.internal.session.SessionLoop;
+import io.rollcall.client.internal.watch.WatchLoop;
 import io.rollcall.net.Host;
 import io.rollcall.net.Route;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -70,7 +71,7 @@ public final class GatewayClient implements AutoCloseable {
     private final Supplier<PeerTls> peerTls;
     private final CopyOnWriteArrayList<NodeSession> sessions = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<ClusterMember> members = new CopyOnWriteArrayList<>();
-    private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<WatchLoop> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
         this(identity, pool, limits, () -> {}, () -> {
@@ -230,18 +231,25 @@ public final class GatewayClient implements AutoCloseable {
                         identity.uri() + " is not a node; this operation requires a node certificate"));
     }
 
+    /** Like {@link #watch(WatchListener)}, but without a listener. */
+    public ClusterWatch watch() {
+        return watch(view -> {});
+    }
+
     /**
      * Watches the namespace until the watch is closed. Returns immediately. If the gateway is unavailable, the watch
-     * retries in the background.
+     * retries in the background. A member uses {@link ClusterMember#watch} instead.
      */
     public ClusterWatch watch(WatchListener listener) {
         return watch(listener, new SystemScheduler(), new SecureRandom());
     }
 
     ClusterWatch watch(WatchListener listener, SessionScheduler scheduler, RandomGenerator random) {
-        ClusterWatch watch = new ClusterWatch(calls, listener, scheduler, random, watches::remove);
-        watches.add(watch);
-        watch.start();
+        WatchLoop loop = new WatchLoop(calls, scheduler, random);
+        ClusterWatch watch = new ClusterWatch(loop, listener, loop::close);
+        watches.removeIf(WatchLoop::isClosed);
+        watches.add(loop);
+        loop.start();
         return watch;
     }
 
@@ -269,12 +277,12 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Removes a node, regardless of which session registered it. An operator may remove any node of the namespace. A
-     * node may remove only itself.
+     * Evicts a node, regardless of which session registered it. An operator may evict any node of the namespace. A
+     * node may evict only itself.
      *
      * @return whether the node existed
      */
-    public boolean remove(int nodeId) {
+    public boolean evict(int nodeId) {
         RemoveNodeRequest.Builder request =
                 RemoveNodeRequest.newBuilder().setNodeId(nodeId).setExplicitNodeId(nodeId);
         if (identity.nodeId().isPresent()) {
@@ -295,13 +303,9 @@ public final class GatewayClient implements AutoCloseable {
      * @param reason the reason to record in the audit log, 1 to 512 characters
      * @param force whether to reset even if nodes are still running. Members then leave their cluster, and
      *     other nodes register again.
+     * @param epoch the epoch to end, such as that of a {@link ClusterView}
      * @return the namespace's revision after the reset, which includes the new epoch
      */
-    public Revision resetBootstrap(String reason, boolean force) {
-        return resetBootstrap(reason, force, stats().revision().epoch());
-    }
-
-    /** Like {@link #resetBootstrap(String, boolean)}, but fails with {@code EPOCH_MISMATCH} unless this epoch is current. */
     public Revision resetBootstrap(String reason, boolean force, long epoch) {
         ResetBootstrapRequest request = ResetBootstrapRequest.newBuilder()
                 .setReason(reason)
@@ -327,7 +331,7 @@ public final class GatewayClient implements AutoCloseable {
     @Override
     public void close() {
         List.copyOf(members).forEach(ClusterMember::close);
-        List.copyOf(watches).forEach(ClusterWatch::close);
+        List.copyOf(watches).forEach(WatchLoop::close);
         List.copyOf(sessions).forEach(NodeSession::close);
         stopRenewals.run();
         pool.close();

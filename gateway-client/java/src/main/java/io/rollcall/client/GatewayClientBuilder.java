@@ -14,6 +14,7 @@ import io.rollcall.client.internal.credentials.SpiffeId;
 import io.rollcall.client.internal.enrollment.EnrolledDialer;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
+import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.client.internal.enrollment.Renewer;
 import io.rollcall.client.internal.enrollment.UpdateCheck;
@@ -38,12 +39,14 @@ public final class GatewayClientBuilder {
     private List<Target> targets = List.of();
     private @Nullable NodeCredentials credentials;
     private @Nullable JoinRequest joinRequest;
+    private Optional<String> machineName = Optional.empty();
+    private boolean replacesCredentials;
     private @Nullable String serverName;
     private OptionalInt plaintextNodeId = OptionalInt.empty();
     private CallLimits limits = CallLimits.DEFAULT;
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
 
-    private record JoinRequest(JoinToken token, Path directory, EnrollmentOptions options) {}
+    private record JoinRequest(JoinToken token, Path directory, Optional<Path> kubernetesToken) {}
 
     GatewayClientBuilder() {}
 
@@ -78,7 +81,7 @@ public final class GatewayClientBuilder {
      * @throws IllegalArgumentException if the text is not a join token with a secret
      */
     public GatewayClientBuilder enroll(String joinToken, Path directory) {
-        return enroll(joinToken, directory, EnrollmentOptions.DEFAULT);
+        return enroll(joinToken, directory, Optional.empty());
     }
 
     /**
@@ -88,14 +91,27 @@ public final class GatewayClientBuilder {
      * @param kubernetesToken the file with the pod's service account token
      */
     public GatewayClientBuilder enroll(String joinToken, Path directory, Path kubernetesToken) {
-        return enroll(
-                joinToken, directory, new EnrollmentOptions(Optional.of(kubernetesToken), Optional.empty(), false));
+        return enroll(joinToken, directory, Optional.of(kubernetesToken));
     }
 
-    /** Like {@link #enroll(String, Path)}, but can also set the machine's name or replace credentials. */
-    public GatewayClientBuilder enroll(String joinToken, Path directory, EnrollmentOptions options) {
-        this.joinRequest = new JoinRequest(Enrollment.parse(joinToken, options.kubernetesToken()), directory, options);
+    private GatewayClientBuilder enroll(String joinToken, Path directory, Optional<Path> kubernetesToken) {
+        this.joinRequest = new JoinRequest(Enrollment.parse(joinToken, kubernetesToken), directory, kubernetesToken);
         this.credentials = NodeCredentials.fromDirectory(directory, directory.resolve(EnrollmentDirectory.GATEWAY_CA));
+        return this;
+    }
+
+    /**
+     * Sets the unverified label that the gateway stores if the join token is used. The default is the host name.
+     * {@link #build} throws {@link IllegalArgumentException} unless the label has the form of a host name.
+     */
+    public GatewayClientBuilder machineName(String name) {
+        this.machineName = Optional.of(name);
+        return this;
+    }
+
+    /** Sets whether the enrollment replaces credentials from a gateway with another CA, as after a reinstallation. */
+    public GatewayClientBuilder replaceCredentials(boolean replace) {
+        this.replacesCredentials = replace;
         return this;
     }
 
@@ -130,7 +146,7 @@ public final class GatewayClientBuilder {
             throw new IllegalArgumentException("kubernetes-token-file: " + PastedSecrets.NO_SUCH_FILE);
         }
         return joinToken.isPresent()
-                ? enroll(joinToken.get(), directory, new EnrollmentOptions(kubernetesToken, Optional.empty(), false))
+                ? enroll(joinToken.get(), directory, kubernetesToken)
                 : credentials(NodeCredentials.fromDirectory(directory));
     }
 
@@ -202,8 +218,8 @@ public final class GatewayClientBuilder {
      */
     public GatewayClient build() {
         if (joinRequest != null) {
-            Enrollment.in(joinRequest.directory(), limits.deadline())
-                    .enroll(joinRequest.token(), joinRequest.options(), targets);
+            var options = new EnrollmentOptions(joinRequest.kubernetesToken(), machineName, replacesCredentials);
+            Enrollment.in(joinRequest.directory(), limits.deadline()).enroll(joinRequest.token(), options, targets);
         }
         NodeCredentials files = credentials;
         Optional<EnrollmentDirectory> enrolled = Optional.ofNullable(files).flatMap(EnrollmentDirectory::containing);
@@ -248,7 +264,7 @@ public final class GatewayClientBuilder {
         List<Target> addresses = targets.isEmpty() ? parse(renewer.state().targets()) : targets;
         Supplier<EnrolledDialer> dialers = reloading(files, () -> {
             EnrollmentState state = directory.state();
-            NodeCredentials issued = new NodeCredentials(
+            NodeCredentials issued = NodeCredentials.of(
                     state.files().certificate(),
                     files.key(),
                     files.caCertificates(),

@@ -26,8 +26,9 @@ import java.util.OptionalLong;
  * }
  * }</pre>
  *
- * <p>The mixin follows the legacy protocol: only a leader report or a second node confirms the bootstrap (B3), so
- * another node bootstraps again if the first one stops before that. New code should use {@link GatewayClient#join}.
+ * <p>The bootstrap node confirms its grant as soon as it has registered (B3), so that a pause cannot lead to a second
+ * cluster. If that node is lost before another one has joined, an operator must reset the namespace. New code should
+ * use {@link GatewayClient#join}.
  *
  * <p>All methods are thread-safe. Methods that call the gateway block, and throw the same exceptions as the methods of
  * {@link GatewayClient}.

@@ -12,14 +12,4 @@ import java.util.Optional;
  * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */
 public record Leadership(
-        Optional<Node> leader, long term, Optional<Conflict> conflict, Revision revision, Duration age) {
-
-    /**
-     * A conflict in which two nodes were reported as leader for the same term.
-     *
-     * @param leaderId the node that was recorded as leader first, and that remains the recorded leader
-     * @param claimantId the second node that was reported as leader. The gateway refused that report.
-     * @param reportedBy the node that sent the refused report
-     */
-    public record Conflict(long term, int leaderId, int claimantId, int reportedBy) {}
-}
+        Optional<Node> leader, long term, Optional<LeaderConflict> conflict, Revision revision, Duration age) {}

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.net.HostPort;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param lastSeen when the gateway last received a heartbeat or registration from the node, on the gateway's wall clock
  * @param joinedAt when the node's current session began, on the gateway's wall clock
  * @param incarnation the number that identifies the node's current session
+ * @param revision the namespace's revision at which this entry last changed
  * @param epoch the bootstrap epoch in which the node registered
  * @param joining whether the node has not reported ready yet; see {@link ClusterMember}
  * @param unready whether the node has taken back its ready report; see {@link ClusterMember#setReady}
@@ -29,6 +31,7 @@ public record Node(
         Instant lastSeen,
         Instant joinedAt,
         long incarnation,
+        long revision,
         long epoch,
         boolean joining,
         boolean unready,
@@ -38,6 +41,11 @@ public record Node(
     public Node {
         capabilities = List.copyOf(capabilities);
         metadata = Map.copyOf(metadata);
+    }
+
+    /** Returns {@code host:port}, with an IPv6 address in brackets. */
+    public String address() {
+        return HostPort.text(host, port);
     }
 
     /** Returns whether the node still holds a lease. A suspected node is live, and a failed node is not. */

@@ -2,30 +2,34 @@ package io.rollcall.client;
 
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
+import io.rollcall.text.FieldRules;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The details that a node registers with. They do not include the node's identity, which comes from the certificate.
- *
- * @param host the host name or IP address at which other nodes reach this node. Brackets around an IPv6 address are
- *     optional.
- * @param port the port at which other nodes reach this node, 1 to 65535
- * @param memberOfEpoch the epoch of the cluster that the node already belongs to, or 0 if it belongs to no cluster. A
- *     node with a nonzero value is never chosen to bootstrap a new cluster.
- * @param leaderEligible whether the node can bootstrap or lead the cluster
+ * Immutable. A value that the gateway would refuse as invalid causes an {@link IllegalArgumentException}.
  */
-public record NodeDescription(
-        String host,
-        int port,
-        List<String> capabilities,
-        Map<String, String> metadata,
-        long memberOfEpoch,
-        boolean leaderEligible) {
+public final class NodeDescription {
+    private static final FieldRules RULES = new FieldRules(IllegalArgumentException::new);
 
-    public NodeDescription {
+    private final String host;
+    private final int port;
+    private final List<String> capabilities;
+    private final Map<String, String> metadata;
+    private final long memberOfEpoch;
+    private final boolean leaderEligible;
+
+    private NodeDescription(
+            String host,
+            int port,
+            List<String> capabilities,
+            Map<String, String> metadata,
+            long memberOfEpoch,
+            boolean leaderEligible) {
         try {
-            host = Host.canonical(host);
+            this.host = Host.connectable(host);
         } catch (BadAddressException e) {
             throw new IllegalArgumentException("host: " + e.getMessage(), e);
         }
@@ -35,21 +39,34 @@ public record NodeDescription(
         if (memberOfEpoch < 0) {
             throw new IllegalArgumentException("memberOfEpoch: " + memberOfEpoch + " (expected: 0 or more)");
         }
-        capabilities = List.copyOf(capabilities);
-        metadata = Map.copyOf(metadata);
+        this.port = port;
+        this.capabilities = List.copyOf(capabilities);
+        this.metadata = Map.copyOf(metadata);
+        this.memberOfEpoch = memberOfEpoch;
+        this.leaderEligible = leaderEligible;
+        RULES.checkDetails(this.capabilities, this.metadata);
     }
 
-    /** Returns a description without capabilities or metadata, for a node that does not belong to a cluster yet. */
+    /**
+     * Returns a description without capabilities or metadata, for a node that does not belong to a cluster yet.
+     *
+     * @param host the host name or IP address at which other nodes reach this node. Brackets around an IPv6 address are
+     *     optional.
+     * @param port 1 to 65535
+     */
     public static NodeDescription of(String host, int port) {
         return new NodeDescription(host, port, List.of(), Map.of(), 0, true);
     }
 
-    /** Returns a copy with these capabilities. */
+    /** Returns a copy with these capabilities: at most 64, each of 1 to 128 printable characters. */
     public NodeDescription capabilities(String... capabilities) {
         return new NodeDescription(host, port, List.of(capabilities), metadata, memberOfEpoch, leaderEligible);
     }
 
-    /** Returns a copy with this metadata. */
+    /**
+     * Returns a copy with this metadata: at most 64 entries and 16 KiB. A key has 1 to 128 printable characters, and a
+     * value at most 1,024.
+     */
     public NodeDescription metadata(Map<String, String> metadata) {
         return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, leaderEligible);
     }
@@ -68,5 +85,54 @@ public record NodeDescription(
      */
     public NodeDescription notLeaderEligible() {
         return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, false);
+    }
+
+    /** Returns the host in its canonical form, in which an IPv6 address has no brackets. */
+    public String host() {
+        return host;
+    }
+
+    /** Returns the port at which other nodes reach this node. */
+    public int port() {
+        return port;
+    }
+
+    /** Returns the capabilities, as an unmodifiable list. */
+    public List<String> capabilities() {
+        return capabilities;
+    }
+
+    /** Returns the metadata, as an unmodifiable map. */
+    public Map<String, String> metadata() {
+        return metadata;
+    }
+
+    /** Returns the epoch of the cluster that the node already belongs to, or 0 if there is none. */
+    public long memberOfEpoch() {
+        return memberOfEpoch;
+    }
+
+    /** Returns whether the node can bootstrap or lead the cluster. */
+    public boolean leaderEligible() {
+        return leaderEligible;
+    }
+
+    private List<Object> values() {
+        return List.of(host, port, capabilities, metadata, memberOfEpoch, leaderEligible);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeDescription that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "NodeDescription" + values();
     }
 }

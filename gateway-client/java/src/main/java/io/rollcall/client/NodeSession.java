@@ -1,29 +1,29 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.connection.ReplyObserver;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.internal.session.SessionLoop;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Keeps a node registered with the gateway by sending heartbeats. The session registers again if its lease expires, the
  * gateway loses its state, or an operator resets the namespace's bootstrap state. The session ends if another process
- * registers as the same node, or if the node is removed. To form a cluster, use a {@link ClusterMember} instead.
+ * registers as the same node, or if the node is evicted. To form a cluster, use a {@link ClusterMember} instead.
  *
  * <p>This class is thread-safe. Heartbeats and {@link SessionListener} callbacks run on daemon threads that all
  * sessions in the JVM share.
  */
 public sealed class NodeSession implements AutoCloseable permits DiscoverySession {
 
-    final RetryingCalls calls;
+    private final RetryingCalls calls;
     final SessionLoop loop;
-    private final Consumer<Revision> observer;
+    private final ReplyObserver observer;
 
     NodeSession(RetryingCalls calls, SessionLoop loop) {
         this.calls = calls;
         this.loop = loop;
-        this.observer = loop::onRevision;
+        this.observer = (revision, reply) -> loop.onRevision(revision);
         calls.addObserver(observer);
     }
 
@@ -35,14 +35,6 @@ public sealed class NodeSession implements AutoCloseable permits DiscoverySessio
     /** Returns the latest registration; it changes each time the session registers again. */
     public Registration registration() {
         return loop.current();
-    }
-
-    /**
-     * Returns the bootstrap epoch in which this session last registered. The epoch increases whenever the cluster has
-     * to be bootstrapped again.
-     */
-    public long epoch() {
-        return registration().epoch();
     }
 
     /** Returns the state of the session. */
@@ -60,15 +52,14 @@ public sealed class NodeSession implements AutoCloseable permits DiscoverySessio
     }
 
     /**
-     * Replaces the node's address, capabilities and metadata. Blocks for at most the client's deadline. If the gateway
-     * is unreachable, the new details are kept for the next registration. If the gateway refuses them then, the
-     * session returns to the last accepted details.
+     * Replaces the node's address, capabilities and metadata. Never blocks. The latest description is sent in the
+     * background, and is retried during an outage or at the rate limit. If it exceeds a quota of the namespace, the
+     * listener receives {@link SessionListener#updateRefused}.
      *
-     * @throws GatewayException if the gateway refused the call or was unreachable
      * @throws IllegalStateException if the session has ended
      */
-    public Registration update(NodeDescription description) {
-        return loop.update(description);
+    public void update(NodeDescription description) {
+        loop.update(description);
     }
 
     /**

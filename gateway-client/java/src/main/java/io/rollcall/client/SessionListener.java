@@ -21,10 +21,17 @@ public interface SessionListener {
     default void registered(Registration registration) {}
 
     /**
-     * Called each time a heartbeat fails, meaning that no gateway acknowledged it. The node's lease lasts for
-     * {@link Registration#nodeTimeout} after the last acknowledged heartbeat.
+     * Called when the gateway states that the node's lease has expired, or that it has no record of the session. Other
+     * nodes have not seen this node for a while. The session then registers again. An {@link #outage} alone does not
+     * cause this call, because time during which the gateway is down does not count against a lease (T4).
      */
-    default void heartbeatLost(GatewayException cause) {}
+    default void leaseLost() {}
+
+    /**
+     * Called when the gateway has refused an {@linkplain NodeSession#update update}, usually because of the namespace's
+     * metadata quota. The update is not retried, and the node keeps its previous details.
+     */
+    default void updateRefused(GatewayException cause) {}
 
     /**
      * Called once for each certificate or token that is about to expire and has not been renewed. The warning comes one
@@ -49,7 +56,7 @@ public interface SessionListener {
     default void replaced() {}
 
     /** Called when the node has been evicted or revoked. The session has ended and does not register again. */
-    default void removed() {}
+    default void evicted() {}
 
     /**
      * Called when the cluster that this node is a member of is no longer the namespace's cluster (B5, B7). The session
@@ -59,7 +66,7 @@ public interface SessionListener {
 
     /**
      * Returns a listener for the events after which a member must leave its cluster: {@link #epochEnded},
-     * {@link #replaced} and {@link #removed}.
+     * {@link #replaced} and {@link #evicted}.
      *
      * @param leave receives the reason, as a clause that can follow "because" in a log message. It must not block.
      */
@@ -77,7 +84,7 @@ public interface SessionListener {
             }
 
             @Override
-            public void removed() {
+            public void evicted() {
                 leave.accept("the node has been evicted or revoked");
             }
         };

@@ -14,7 +14,7 @@ public enum SessionState {
     /** A later registration of the same node replaced this session. This state is terminal. */
     REPLACED,
     /** The node was evicted or revoked. This state is terminal. */
-    REMOVED,
+    EVICTED,
     /**
      * The node is a member of a cluster whose epoch has ended, usually because an operator reset the namespace. This
      * state is terminal.
@@ -25,6 +25,6 @@ public enum SessionState {
 
     /** Returns whether the session has ended permanently. */
     public boolean isTerminal() {
-        return this == REPLACED || this == REMOVED || this == EPOCH_ENDED || this == CLOSED;
+        return this == REPLACED || this == EVICTED || this == EPOCH_ENDED || this == CLOSED;
     }
 }

@@ -35,20 +35,12 @@
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder().build();
- * client.join(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {
+ * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {
  *     public void replaced() {
  *         System.exit(1);
  *     }
  * });
- * ClusterWatch watch = client.watch(new WatchListener() {
- *     public void nodeJoined(Node node) {
- *         System.out.println(node.host() + ":" + node.port() + " joined");
- *     }
- *
- *     public void nodeLeft(Node node) {
- *         System.out.println("node " + node.id() + " left");
- *     }
- * });
+ * member.watch(view -> System.out.println(view.readyMembers().stream().map(Node::address).toList()));
  * }</pre>
  *
  * <p><b>4. Survive an outage.</b> While no gateway is reachable, the cluster keeps running with its last known state.

@@ -79,7 +79,7 @@ class ClusterMemberTest {
 
         assertThat(start).isEqualTo(new ClusterStart(3, false, true, List.of()));
         gateway.recover();
-        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+        until(() -> member.view().flatMap(ClusterView::leader).isPresent());
         assertThat(gateway.claimedEpochs(1)).containsExactly(3L);
     }
 
@@ -228,8 +228,8 @@ class ClusterMemberTest {
     private void assertFirstLeaderReportIsTheNextOne(ClusterMember member) {
         until(() -> member.view().orElseThrow().readyMembers().stream().anyMatch(node -> node.id() == 1));
         member.reportLeader(1, OptionalLong.of(1));
-        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
-        assertThat(member.view().orElseThrow().leader().term()).isEqualTo(1);
+        until(() -> member.view().flatMap(ClusterView::leader).isPresent());
+        assertThat(member.view().orElseThrow().term()).isEqualTo(1);
     }
 
     @Test
@@ -286,11 +286,11 @@ class ClusterMemberTest {
         assertThatThrownBy(() -> member.setReady(false)).hasMessageContaining("has never been ready");
         becomeReady(member);
         member.reportLeader(1, OptionalLong.of(5));
-        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+        until(() -> member.view().flatMap(ClusterView::leader).isPresent());
 
         member.setReady(false);
 
-        until(() -> member.view().flatMap(ClusterView::leaderNode).isEmpty());
+        until(() -> member.view().flatMap(ClusterView::leader).isEmpty());
         assertThat(member.view().orElseThrow().readyMembers()).isEmpty();
         gateway.loseState();
         until(() -> gateway.isRegistered(1));
@@ -314,7 +314,7 @@ class ClusterMemberTest {
 
         until(() -> gateway.refusalCount() > 0);
         gateway.recover();
-        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+        until(() -> member.view().flatMap(ClusterView::leader).isPresent());
     }
 
     @Test
@@ -378,7 +378,7 @@ class ClusterMemberTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CLOSED", "REMOVED"})
+    @ValueSource(strings = {"CLOSED", "EVICTED"})
     void theEndOfTheSession_endsAWait(String state) throws Exception {
         inMemory(1).awaitStart(TIMEOUT);
         ClusterMember member = inMemory(2);
@@ -392,7 +392,7 @@ class ClusterMemberTest {
         if (state.equals("CLOSED")) {
             member.close();
         } else {
-            gateway.remove(2);
+            gateway.evict(2);
         }
 
         assertThatThrownBy(() -> wait.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))

@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import static io.rollcall.client.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.client.testing.FakeGateway;
 import java.time.Duration;
@@ -9,11 +10,16 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests a watch against a fake gateway on a real socket, with a scheduler that retries without delay. The watch updates
@@ -25,10 +31,14 @@ class ClusterWatchTest {
     private static final NodeDescription NODE = NodeDescription.of("10.0.0.7", 5000);
 
     private final FakeGateway gateway = FakeGateway.start();
-    private final GatewayClient client = gateway.client(7);
+    private final RecordingWatchListener listener = new RecordingWatchListener();
+    private final GatewayClient client = GatewayClient.builder()
+            .target(gateway.target())
+            .plaintextForTests(7)
+            .intercept(listener)
+            .build();
     private final GatewayClient other = gateway.client(8);
     private final ImmediateScheduler scheduler = new ImmediateScheduler();
-    private final RecordingWatchListener listener = new RecordingWatchListener();
 
     @AfterEach
     void close() {
@@ -50,51 +60,112 @@ class ClusterWatchTest {
 
     private void registerAndLeave(int times) {
         for (int i = 0; i < times; i++) {
-            new DiscoveryNode(other).joinCluster(NODE).close();
+            other.register(NODE).close();
         }
     }
 
     @Test
     void view_startsWithASnapshot_andThenStaysCurrent() {
-        DiscoverySession session = new DiscoveryNode(other).joinCluster(NODE);
+        DiscoverySession session = new DiscoveryNode(other).joinCluster(NODE.memberOfEpoch(1));
         ClusterWatch watch = watch();
         ClusterView first = watch.view().orElseThrow();
         assertThat(first.nodes()).containsOnlyKeys(8);
 
         session.reportLeader(8, OptionalLong.of(3));
         await().until(() -> revision(watch) == 2);
-        assertThat(watch.view().orElseThrow().leader().nodeId()).isEqualTo(OptionalInt.of(8));
-        assertThat(watch.view().orElseThrow().leader().term()).isEqualTo(3);
-        assertThat(watch.view().orElseThrow().leaderNode())
+        assertThat(watch.view().orElseThrow().leaderId()).isEqualTo(OptionalInt.of(8));
+        assertThat(watch.view().orElseThrow().term()).isEqualTo(3);
+        assertThat(watch.view().orElseThrow().leader())
                 .hasValueSatisfying(node -> assertThat(node.id()).isEqualTo(8));
 
         session.close();
         await().until(() -> revision(watch) == 4);
         assertThat(watch.view().orElseThrow().nodes()).isEmpty();
-        assertThat(watch.view().orElseThrow().leader().nodeId()).isEmpty();
+        assertThat(watch.view().orElseThrow().leaderId()).isEmpty();
         assertThat(first.nodes()).as("an earlier view is immutable").containsOnlyKeys(8);
         await().untilAsserted(() -> assertThat(listener.revisions()).containsExactly(2L, 3L, 4L));
         assertThat(listener.callbacks.get(0)).isEqualTo("snapshot at 1");
     }
 
     @Test
-    void nodeAndLeaderEvents_areReported_evenAcrossASnapshot() {
-        DiscoverySession session = new DiscoveryNode(other).joinCluster(NODE);
-        ClusterWatch watch = watch();
-        await().untilAsserted(() -> assertThat(listener.events).containsExactly("8 joined"));
-        session.reportLeader(8, OptionalLong.of(3));
-        await().untilAsserted(() -> assertThat(listener.events).containsExactly("8 joined", "8 is leader in term 3"));
-        listener.events.clear();
+    void aPeerThatRestartsAtAnotherAddress_hasOnlyThatAddressInTheView() {
+        other.register(NODE);
+        watch();
 
-        gateway.fail();
-        gateway.breakWatches();
-        await().until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
+        other.register(NodeDescription.of("fd00::8", 6000));
+
+        await().untilAsserted(() -> assertThat(listener.views).last().satisfies(view -> assertThat(
+                        view.nodes().values())
+                .extracting(Node::address)
+                .containsExactly("[fd00::8]:6000")));
+    }
+
+    @Test
+    void aMember_sharesItsStreamWithItsListeners() throws Exception {
+        ClusterMember member = client.join(NODE);
+        member.start(start -> {});
+        ClusterView ready = member.awaitView(view -> view.readyMembers().size() == 1, Eventually.TIMEOUT);
+        List<ClusterView> detached = new CopyOnWriteArrayList<>();
+
+        gateway.fail(); // A second stream could not deliver a view now.
+        member.watch(detached::add).close();
+        ClusterWatch watch = member.watch(listener);
+        assertThat(listener.views).containsExactly(ready);
         gateway.recover();
-        gateway.loseState();
-        new DiscoveryNode(client).joinCluster(NODE);
-        await().until(() -> watch.view().orElseThrow().nodes().containsKey(7));
-        await().untilAsserted(
-                        () -> assertThat(listener.events).contains("8 left", "0 is leader in term 0", "7 joined"));
+        other.register(NODE);
+
+        ClusterView both = watch.awaitView(view -> view.find(8).isPresent(), Eventually.TIMEOUT);
+        await().untilAsserted(() -> assertThat(listener.views).containsExactly(ready, both));
+        assertThat(detached).containsExactly(ready);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "watch, close client, the watch is closed",
+        "watch, close watch, the watch is closed",
+        "shared, close client, the watch is closed",
+        "shared, close watch, the watch is closed",
+        "member, close client, CLOSED",
+        "member, evict, EVICTED"
+    })
+    void awaitView_thatCanNoLongerSucceed_fails(String source, String event, String message) throws Exception {
+        ClusterMember member = client.join(NODE);
+        member.start(start -> {});
+        ClusterWatch watch = source.equals("watch") ? client.watch() : member.watch(view -> {});
+        Duration day = Duration.ofDays(1);
+        FutureTask<ClusterView> wait = new FutureTask<>(() ->
+                source.equals("member") ? member.awaitView(view -> false, day) : watch.awaitView(view -> false, day));
+        Thread waiter = new Thread(wait);
+        waiter.start();
+        await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+
+        switch (event) {
+            case "close client" -> client.close();
+            case "close watch" -> watch.close();
+            default -> gateway.evict(7);
+        }
+
+        await().until(wait::isDone);
+        assertThatThrownBy(wait::get)
+                .cause()
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void awaitView_timesOutDuringAnOutage_butThrowsARefusal() {
+        gateway.fail();
+        ClusterWatch watch = client.watch();
+        await().until(() -> watch.outage().isPresent());
+        assertThatThrownBy(() -> watch.awaitView(view -> true, Duration.ZERO))
+                .isInstanceOf(TimeoutException.class)
+                .hasMessageContaining("UNAVAILABLE");
+
+        gateway.refuse(io.grpc.Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
+
+        assertThatThrownBy(() -> watch.awaitView(view -> true, Eventually.TIMEOUT))
+                .isInstanceOf(GatewayException.class)
+                .hasMessageContaining("TOKEN_EXPIRED");
     }
 
     @Test
@@ -178,7 +249,7 @@ class ClusterWatchTest {
         gateway.recover();
         await().until(() -> revision(watch) == 4);
         await().untilAsserted(() -> assertThat(listener.callbacks).last().isEqualTo("snapshot at 4"));
-        assertThat(watch.view().orElseThrow().bootstrap().epoch()).isEqualTo(5);
+        assertThat(watch.view().orElseThrow().epoch()).isEqualTo(5);
     }
 
     @Test
@@ -202,7 +273,7 @@ class ClusterWatchTest {
         DiscoverySession session = new DiscoveryNode(client).joinCluster(NODE);
         watch();
         gateway.incrementEpoch();
-        await().until(() -> session.epoch() == 2);
+        await().until(() -> session.registration().epoch() == 2);
     }
 
     @Test
@@ -223,11 +294,8 @@ class ClusterWatchTest {
 
     @Test
     void listener_thatThrows_doesNotStopTheWatch() {
-        WatchListener throwingListener = new WatchListener() {
-            @Override
-            public void changed(List<ClusterChange> changes, ClusterView view) {
-                throw new IllegalStateException("listener failure");
-            }
+        WatchListener throwingListener = view -> {
+            throw new IllegalStateException("listener failure");
         };
         ClusterWatch watch = client.watch(throwingListener, scheduler, new Random(1));
         registerAndLeave(3);
@@ -240,14 +308,9 @@ class ClusterWatchTest {
         CountDownLatch watching = new CountDownLatch(1);
         ClusterWatch[] watchHolder = new ClusterWatch[1];
         Thread[] thread = new Thread[1];
-        watchHolder[0] = client.watch(new WatchListener() {
-            @Override
-            public void snapshot(ClusterView view) {
-                watching.countDown();
-            }
-
-            @Override
-            public void changed(List<ClusterChange> changes, ClusterView view) {
+        watchHolder[0] = client.watch(view -> {
+            watching.countDown();
+            if (view.revision().number() > 0) {
                 thread[0] = Thread.currentThread();
                 watchHolder[0].close();
                 closed.countDown();

@@ -363,7 +363,7 @@ class CredentialsTest {
     @Test
     void certificateChange_resumesTheWatchWithTheNewCertificate() {
         try (GatewayClient client = builder().build();
-                ClusterWatch watch = client.watch(new WatchListener() {})) {
+                ClusterWatch watch = client.watch()) {
             await().until(() -> watch.view().isPresent());
             BigInteger old = serials.get(0);
             ca.issue("", NODE_7);
@@ -502,7 +502,7 @@ class CredentialsTest {
             assertThat(tokens).isEmpty();
         }
         try (GatewayClient client = builder().serverName("gateway.example").build()) {
-            assertThat(client.stats().total()).isZero();
+            assertThat(client.stats().totalNodes()).isZero();
         }
     }
 
@@ -531,7 +531,7 @@ class CredentialsTest {
         gateway = FakeGateway.startWith(tls("other-", builder -> {}));
         for (String name : List.of("gateway_1", "GATEWAY_1.", "gateway_2.pods.example")) {
             try (GatewayClient client = builder().serverName(name).build()) {
-                assertThat(client.stats().total()).isZero();
+                assertThat(client.stats().totalNodes()).isZero();
             }
         }
         for (String name : List.of("gateway_2", "gateway_3", "a.gateway_2.pods.example", "gateway_2.example")) {
@@ -587,7 +587,7 @@ class CredentialsTest {
                     .isInstanceOf(GatewayException.class)
                     .hasMessageContaining("is not trusted");
             replace("trusted.pem", correctCa);
-            assertThat(client.stats().total()).isZero();
+            assertThat(client.stats().totalNodes()).isZero();
         }
     }
 
@@ -627,8 +627,8 @@ class CredentialsTest {
     void operator_cannotRegister() {
         ca.issue("", "URI:spiffe://example.org/ns/alpha/operator/admin");
         try (GatewayClient client = builder().build()) {
-            assertThat(client.stats().total()).isZero();
-            assertThat(client.remove(9)).isFalse();
+            assertThat(client.stats().totalNodes()).isZero();
+            assertThat(client.evict(9)).isFalse();
             assertThatThrownBy(() -> client.register(NodeDescription.of("10.0.0.1", 1)))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("operator/admin is not a node");

@@ -165,7 +165,7 @@ class FreshReadsTest {
         client.nodes();
         client.leader();
         client.stats();
-        ClusterWatch watch = watch(new WatchListener() {});
+        ClusterWatch watch = watch(view -> {});
         await().until(() -> watch.view().isPresent());
 
         Position written = Position.newBuilder()
@@ -200,7 +200,7 @@ class FreshReadsTest {
     void r2_client_movesToTheFreshestGateway(String operation, String description, long age) {
         connect(description);
         if (operation.equals("watch")) {
-            ClusterWatch watch = watch(new WatchListener() {});
+            ClusterWatch watch = watch(view -> {});
             await().until(() -> watch.age()
                     .filter(it -> it.toSeconds() >= age && it.toSeconds() < age + 50)
                     .isPresent());
@@ -239,6 +239,9 @@ class FreshReadsTest {
         connect("1@0");
         List<Duration> ages = new CopyOnWriteArrayList<>();
         ClusterWatch watch = watch(new WatchListener() {
+            @Override
+            public void viewChanged(ClusterView view) {}
+
             @Override
             public void stalenessChanged(Duration age) {
                 ages.add(age);

@@ -69,7 +69,7 @@ class GatewayClientTest {
         try (FakeGateway up = FakeGateway.start();
                 GatewayClient client = clientOf(Eventually.TIMEOUT, down, up.target())) {
             assertThat(client.health().status()).isEqualTo("healthy");
-            assertThat(client.stats().total()).isZero();
+            assertThat(client.stats().totalNodes()).isZero();
         }
     }
 
@@ -105,7 +105,7 @@ class GatewayClientTest {
                         .plaintextForTests(7)
                         .intercept(breaksOnce)
                         .build()) {
-            assertThat(client.stats().total()).isZero();
+            assertThat(client.stats().totalNodes()).isZero();
         }
     }
 
@@ -160,8 +160,8 @@ class GatewayClientTest {
         try (FakeGateway gateway = FakeGateway.start();
                 GatewayClient client = gateway.client(7)) {
             client.register(NODE);
-            assertThat(client.remove(7)).isTrue();
-            assertThat(client.remove(7)).isFalse();
+            assertThat(client.evict(7)).isTrue();
+            assertThat(client.evict(7)).isFalse();
         }
     }
 
@@ -192,7 +192,7 @@ class GatewayClientTest {
             gateway.heartbeatInterval(Duration.ofSeconds(1));
             client.register(NODE, new SessionListener() {
                 @Override
-                public void heartbeatLost(GatewayException cause) {
+                public void outage(GatewayException cause) {
                     lost.add(cause);
                 }
             });
@@ -210,12 +210,12 @@ class GatewayClientTest {
                 GatewayClient client = clientOf(Eventually.TIMEOUT, gateway.target());
                 GatewayClient shortDeadlineClient = clientOf(Duration.ofMillis(100), gateway.target())) {
             gateway.delay(Duration.ofMillis(300));
-            assertThat(client.stats().total()).isZero();
+            assertThat(client.stats().totalNodes()).isZero();
             gateway.delay(Duration.ofHours(1));
             assertThatThrownBy(shortDeadlineClient::stats).isInstanceOf(GatewayException.class);
             gateway.recover();
             await().ignoreException(GatewayException.class)
-                    .until(() -> shortDeadlineClient.stats().total() == 0);
+                    .until(() -> shortDeadlineClient.stats().totalNodes() == 0);
         }
     }
 
@@ -286,7 +286,7 @@ class GatewayClientTest {
                 assertThatThrownBy(client::stats).isInstanceOf(GatewayException.class);
             }
             try (FakeGateway successor = FakeGateway.startAt(gateway.port())) {
-                assertThat(client.stats().total()).isZero();
+                assertThat(client.stats().totalNodes()).isZero();
                 assertThat(successor.isRegistered(7)).isFalse();
             }
         }

@@ -51,7 +51,12 @@ class NodeSessionTest {
     /** Registers as {@link GatewayDiscovery} does. */
     private DiscoverySession joinCluster(NodeDescription description) {
         return client.register(
-                description, listener, Duration.ofSeconds(30), scheduler, new Random(2), DiscoverySession::new);
+                description,
+                listener,
+                Duration.ofSeconds(30),
+                scheduler,
+                new Random(2),
+                (calls, loop) -> new DiscoverySession(calls, loop, new ManualScheduler()));
     }
 
     @Test
@@ -67,7 +72,7 @@ class NodeSessionTest {
         gateway.reset();
         scheduler.runNext();
 
-        assertThat(session.epoch()).isEqualTo(2);
+        assertThat(session.registration().epoch()).isEqualTo(2);
         assertThat(listener.bootstrapEpochs).isEmpty();
         assertThat(joinCluster(NODE).isBootstrap()).isTrue();
     }
@@ -78,7 +83,7 @@ class NodeSessionTest {
 
         assertThat(session.nodeId()).isEqualTo(7);
         assertThat(session.isBootstrap()).isTrue();
-        assertThat(session.epoch()).isEqualTo(1);
+        assertThat(session.registration().epoch()).isEqualTo(1);
         assertThat(session.registration().members()).isEmpty();
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
         assertThat(client.nodes().nodes()).singleElement().satisfies(node -> {
@@ -97,11 +102,12 @@ class NodeSessionTest {
         assertImmediateHeartbeat(1);
 
         session.update(NODE.metadata(Map.of("zone", "b")));
-        assertImmediateHeartbeat(2);
+        scheduler.runNext();
+        assertImmediateHeartbeat(3);
 
         gateway.expire(7);
         scheduler.runNext();
-        assertImmediateHeartbeat(3);
+        assertImmediateHeartbeat(4);
     }
 
     private void assertImmediateHeartbeat(int number) {
@@ -149,7 +155,7 @@ class NodeSessionTest {
         assertThat(session.registration().incarnation())
                 .isEqualTo(gateway.incarnations(7).get(1));
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        assertThat(listener.callbacks).containsExactly("registered", "registered");
+        assertThat(listener.callbacks).containsExactly("registered", "lease lost", "registered");
         scheduler.runNext();
         assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
     }
@@ -183,12 +189,12 @@ class NodeSessionTest {
     @Test
     void session_thatWasRemoved_endsAndDoesNotRegisterAgain() {
         NodeSession session = register();
-        gateway.remove(7);
+        gateway.evict(7);
 
         scheduler.runNext();
 
-        assertThat(session.state()).isEqualTo(SessionState.REMOVED);
-        assertThat(listener.callbacks).containsExactly("registered", "removed");
+        assertThat(session.state()).isEqualTo(SessionState.EVICTED);
+        assertThat(listener.callbacks).containsExactly("registered", "evicted");
         assertThat(scheduler.isIdle()).isTrue();
         assertThat(gateway.incarnations(7)).hasSize(1);
     }
@@ -201,7 +207,7 @@ class NodeSessionTest {
 
         scheduler.runNext();
 
-        assertThat(session.epoch()).isEqualTo(2);
+        assertThat(session.registration().epoch()).isEqualTo(2);
         assertThat(gateway.incarnations(7)).hasSize(2).doesNotHaveDuplicates();
     }
 
@@ -218,7 +224,7 @@ class NodeSessionTest {
 
         assertThat(scheduler.delay()).isZero();
         scheduler.runNext();
-        assertThat(session.epoch()).isEqualTo(2);
+        assertThat(session.registration().epoch()).isEqualTo(2);
     }
 
     @Test
@@ -279,12 +285,10 @@ class NodeSessionTest {
                 .isEqualTo(since);
         assertThat(session.state()).isEqualTo(SessionState.DISCONNECTED);
         assertThat(session.state().isTerminal()).isFalse();
-        assertThat(listener.lostHeartbeats).hasValue(2);
         gateway.recover();
         scheduler.runNext();
         assertThat(session.disconnectedSince()).isEmpty();
         assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
-        assertThat(listener.lostHeartbeats).hasValue(2);
     }
 
     @Test
@@ -299,8 +303,11 @@ class NodeSessionTest {
     void session_thatIsUpdated_keepsItsIncarnation_andLaterRegistersWithTheNewDetails() {
         NodeSession session = register();
         NodeDescription moved = NodeDescription.of("10.0.0.9", 9000).metadata(Map.of("zone", "b"));
-        Registration updated = session.update(moved);
-        assertThat(updated.incarnation()).isEqualTo(session.registration().incarnation());
+        session.update(moved);
+        scheduler.runNext();
+        assertThat(gateway.incarnations(7))
+                .hasSize(2)
+                .containsOnly(session.registration().incarnation());
         assertThat(client.nodes().find(7)).hasValueSatisfying(node -> {
             assertThat(node.port()).isEqualTo(9000);
             assertThat(node.metadata()).containsEntry("zone", "b");
@@ -458,7 +465,7 @@ class NodeSessionTest {
                 .target(gateway.target())
                 .plaintextForTests(0)
                 .build()) {
-            DiscoverySession session = new DiscoveryNode(zero).joinCluster(NODE);
+            DiscoverySession session = new DiscoveryNode(zero).joinCluster(NODE.memberOfEpoch(1));
             assertThat(client.nodes().find(0)).isPresent();
             assertThat(client.leader().leader()).isEmpty();
             assertThat(client.stats().leaderId()).isEmpty();
@@ -536,28 +543,15 @@ class NodeSessionTest {
     }
 
     @Test
-    void b7_anUpdateByAMemberOfAnEndedEpoch_failsAndEndsTheSession() {
+    void b7_anUpdateByAMemberOfAnEndedEpoch_endsTheSession() {
         DiscoverySession session = joinCluster(NODE.memberOfEpoch(1));
         gateway.incrementEpoch();
 
-        assertThatThrownBy(() -> session.update(NODE)).hasMessageContaining("EPOCH_ENDED");
+        session.update(NODE);
 
         assertThat(scheduler.delay()).isZero();
         scheduler.runNext();
         assertThat(session.state()).isEqualTo(SessionState.EPOCH_ENDED);
-    }
-
-    /** If the session changed its incarnation, no node would ever be told to bootstrap the new epoch. */
-    @Test
-    void b5_anUpdateThatReceivesTheGrantOfANewEpoch_keepsTheGrant() {
-        DiscoverySession session = joinCluster(NODE);
-        gateway.incrementEpoch();
-
-        session.update(NODE);
-        scheduler.runNext();
-
-        assertThat(listener.bootstrapEpochs).containsExactly(1L, 2L);
-        assertThat(gateway.incarnations(7)).containsOnly(session.registration().incarnation());
     }
 
     @Test
@@ -754,6 +748,7 @@ class NodeSessionTest {
         gateway.expire(7);
         scheduler.runNext();
 
+        scheduler.runNext();
         assertThat(registrations).hasSize(2);
         assertThat(client.nodes().find(7).orElseThrow().capabilities()).containsExactly("updated");
     }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A session listener that records its callbacks as strings. */
 final class RecordingSessionListener implements SessionListener {
@@ -12,8 +11,6 @@ final class RecordingSessionListener implements SessionListener {
     final List<String> callbacks = new CopyOnWriteArrayList<>();
     /** The epochs in which this node was chosen as the bootstrap node. */
     final List<Long> bootstrapEpochs = new CopyOnWriteArrayList<>();
-
-    final AtomicInteger lostHeartbeats = new AtomicInteger();
 
     @Override
     public void registered(Registration registration) {
@@ -24,8 +21,13 @@ final class RecordingSessionListener implements SessionListener {
     }
 
     @Override
-    public void heartbeatLost(GatewayException cause) {
-        lostHeartbeats.incrementAndGet();
+    public void leaseLost() {
+        callbacks.add("lease lost");
+    }
+
+    @Override
+    public void updateRefused(GatewayException cause) {
+        callbacks.add("update refused");
     }
 
     @Override
@@ -49,8 +51,8 @@ final class RecordingSessionListener implements SessionListener {
     }
 
     @Override
-    public void removed() {
-        callbacks.add("removed");
+    public void evicted() {
+        callbacks.add("evicted");
     }
 
     @Override

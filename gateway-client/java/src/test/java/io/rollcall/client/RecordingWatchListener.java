@@ -1,50 +1,39 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.v1.WatchChange;
+import io.rollcall.v1.WatchChanges;
+import io.rollcall.v1.WatchNodesResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A watch listener that records its callbacks and the threads that they run on. */
-final class RecordingWatchListener implements WatchListener {
-
+/** A watch listener that records its callbacks. As the client's interceptor, it also sees what each view came from. */
+final class RecordingWatchListener implements WatchListener, ReplyTap {
     final List<String> callbacks = new CopyOnWriteArrayList<>();
-    final List<String> events = new CopyOnWriteArrayList<>();
-    final List<ClusterChange> changes = new CopyOnWriteArrayList<>();
+    final List<ClusterView> views = new CopyOnWriteArrayList<>();
+    final List<WatchChange> changes = new CopyOnWriteArrayList<>();
     final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private final Map<Revision, WatchChanges> received = new ConcurrentHashMap<>();
 
     @Override
-    public void snapshot(ClusterView view) {
+    public void onReply(Object reply) {
+        if (reply instanceof WatchNodesResponse message && (message.hasChanges() || message.hasSnapshot())) {
+            received.put(Replies.revision(message), message.getChanges());
+        }
+    }
+
+    @Override
+    public void viewChanged(ClusterView view) {
         threads.add(Thread.currentThread());
-        callbacks.add("snapshot at " + view.revision().number());
-    }
-
-    @Override
-    public void changed(List<ClusterChange> received, ClusterView view) {
-        threads.add(Thread.currentThread());
-        changes.addAll(received);
-        callbacks.add("changed to " + view.revision().number());
-    }
-
-    @Override
-    public void nodeJoined(Node node) {
-        events.add(node.id() + " joined");
-    }
-
-    @Override
-    public void nodeLeft(Node node) {
-        events.add(node.id() + " left");
-    }
-
-    @Override
-    public void nodeSuspected(Node node) {
-        events.add(node.id() + " suspected");
-    }
-
-    @Override
-    public void leaderChanged(ClusterView view) {
-        events.add(view.leader().nodeId().orElse(0) + " is leader in term "
-                + view.leader().term());
+        views.add(view);
+        List<WatchChange> applied = received.getOrDefault(view.revision(), WatchChanges.getDefaultInstance())
+                .getChangesList();
+        changes.addAll(applied);
+        callbacks.add((applied.isEmpty() ? "snapshot at " : "changed to ")
+                + view.revision().number());
     }
 
     @Override
@@ -58,6 +47,6 @@ final class RecordingWatchListener implements WatchListener {
     }
 
     List<Long> revisions() {
-        return changes.stream().map(ClusterChange::revision).toList();
+        return changes.stream().map(WatchChange::getRevision).toList();
     }
 }

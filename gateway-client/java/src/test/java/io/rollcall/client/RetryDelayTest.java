@@ -41,7 +41,13 @@ class RetryDelayTest {
     }
 
     private DiscoverySession register() {
-        return client.register(NODE, listener, Duration.ofSeconds(30), scheduler, new Random(1), DiscoverySession::new);
+        return client.register(
+                NODE,
+                listener,
+                Duration.ofSeconds(30),
+                scheduler,
+                new Random(1),
+                (calls, loop) -> new DiscoverySession(calls, loop, new ManualScheduler()));
     }
 
     private void refuse() {
@@ -129,7 +135,7 @@ class RetryDelayTest {
 
         assertThat(scheduler.delay()).isEqualTo(RETRY_DELAY);
         scheduler.runNext();
-        assertThat(session.epoch()).isEqualTo(2);
+        assertThat(session.registration().epoch()).isEqualTo(2);
     }
 
     @Test

@@ -59,6 +59,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -119,7 +121,7 @@ class SharedCasesTest {
             }
 
             @Override
-            public void heartbeatLost(GatewayException cause) {
+            public void leaseLost() {
                 raise(thrown);
             }
 
@@ -139,7 +141,7 @@ class SharedCasesTest {
             }
 
             @Override
-            public void removed() {
+            public void evicted() {
                 raise(thrown);
             }
         });
@@ -147,7 +149,7 @@ class SharedCasesTest {
             case "expired" -> gateway.expire(7);
             case "outage" -> gateway.fail();
             case "replaced" -> gateway.replace(7);
-            case "removed" -> gateway.remove(7);
+            case "removed" -> gateway.evict(7);
             default -> throw new IllegalArgumentException(event);
         }
 
@@ -170,14 +172,9 @@ class SharedCasesTest {
         List<String> callbacks = new CopyOnWriteArrayList<>();
         client.watch(new WatchListener() {
             @Override
-            public void snapshot(ClusterView view) {
-                callbacks.add("snapshot");
+            public void viewChanged(ClusterView view) {
+                callbacks.add(view.nodes().isEmpty() ? "snapshot" : "joined");
                 raise(thrown);
-            }
-
-            @Override
-            public void nodeJoined(Node node) {
-                callbacks.add("joined");
             }
 
             @Override
@@ -219,7 +216,7 @@ class SharedCasesTest {
         session.close();
 
         isBroken.set(true);
-        ClusterWatch watch = client.watch(new WatchListener() {}, new ImmediateScheduler(), new Random(1));
+        ClusterWatch watch = client.watch(view -> {}, new ImmediateScheduler(), new Random(1));
         await().until(() -> watch.view().isPresent());
     }
 
@@ -246,7 +243,7 @@ class SharedCasesTest {
             }
         });
 
-        assertThat(client.stats().total()).isZero();
+        assertThat(client.stats().totalNodes()).isZero();
     }
 
     @ParameterizedTest
@@ -318,10 +315,10 @@ class SharedCasesTest {
     private void perform(String operation, GatewayClient client) {
         switch (operation) {
             case "read" -> client.nodes();
-            case "write" -> client.remove(8);
+            case "write" -> client.evict(8);
             case "register" -> register(client, new SessionListener() {});
             case "watch" -> {
-                ClusterWatch watch = client.watch(new WatchListener() {}, new ImmediateScheduler(), new Random(1));
+                ClusterWatch watch = client.watch(view -> {}, new ImmediateScheduler(), new Random(1));
                 await().until(() -> watch.view().isPresent());
             }
             default -> throw new IllegalArgumentException(operation);
@@ -348,8 +345,10 @@ class SharedCasesTest {
             }
         });
 
-        GatewayException refusal =
-                catchThrowableOfType(GatewayException.class, () -> client.resetBootstrap("test", false));
+        GatewayException refusal = catchThrowableOfType(
+                GatewayException.class,
+                () -> client.resetBootstrap(
+                        "test", false, client.stats().revision().epoch()));
 
         assertThat(refusal.code())
                 .as("the fake gateway does not support resets")
@@ -366,15 +365,16 @@ class SharedCasesTest {
     void session_whoseUpdateFailed_registersAgain(String updateRefusal, String registrationRefusal, String details) {
         FakeGateway gateway = closeLater(FakeGateway.start());
         GatewayClient client = closeLater(gateway.client(7));
-        NodeSession session = register(client, new SessionListener() {});
+        RecordingSessionListener listener = new RecordingSessionListener();
+        NodeSession session = register(client, listener);
         gateway.expire(7);
         gateway.loseRegistrationReplies(1);
         scheduler.runNext();
         assertThat(session.state()).isEqualTo(SessionState.REJOINING);
 
         refuse(gateway, updateRefusal);
-        assertThatThrownBy(() -> session.update(NodeDescription.of("10.0.0.7", 9000)))
-                .isInstanceOf(GatewayException.class);
+        session.update(NodeDescription.of("10.0.0.7", 9000));
+        scheduler.runNext();
         if (registrationRefusal != null) {
             refuse(gateway, registrationRefusal);
             scheduler.runNext();
@@ -385,6 +385,43 @@ class SharedCasesTest {
         }
 
         assertThat(client.nodes().find(7)).map(Node::port).contains(details.equals("old") ? 5000 : 9000);
+        assertThat(listener.callbacks).filteredOn("update refused"::equals).hasSize(details.equals("old") ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @SharedCases("invalid-details")
+    void description_refusesWhatTheGatewayWould(String field, String value, String outcome) {
+        if (outcome.equals("valid")) {
+            assertThat(describe(field, value)).isNotEqualTo(NODE);
+        } else {
+            assertThatThrownBy(() -> describe(field, value))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageMatching("(host|capabilities|metadata).*expected.*");
+        }
+    }
+
+    private static NodeDescription describe(String field, String value) {
+        String[] parts = value.split("\\*", 2);
+        String unit =
+                parts[0].startsWith("U+") ? Character.toString(Integer.parseInt(parts[0].substring(2), 16)) : parts[0];
+        String text = parts.length == 1 ? unit : unit.repeat(Integer.parseInt(parts[1]));
+        return switch (field) {
+            case "host" -> NodeDescription.of(text, 5000);
+            case "capability" -> NODE.capabilities(text);
+            case "key" -> NODE.metadata(Map.of(text, ""));
+            case "value" -> NODE.metadata(Map.of("key", text));
+            case "capabilities" ->
+                NODE.capabilities(
+                        metadata(Integer.parseInt(text), 1000).keySet().toArray(String[]::new));
+            case "entries" -> NODE.metadata(metadata(Integer.parseInt(text), 1000));
+            case "bytes" -> NODE.metadata(metadata(32, Integer.parseInt(text)));
+            default -> throw new AssertionError(field);
+        };
+    }
+
+    private static Map<String, String> metadata(int entries, int bytes) {
+        return IntStream.range(0, entries).boxed().collect(Collectors.toMap(i -> Integer.toString(100 + i), i -> "v"
+                .repeat((bytes + i) / entries - 3)));
     }
 
     private static void refuse(FakeGateway gateway, String codeAndReason) {
@@ -398,7 +435,7 @@ class SharedCasesTest {
         FakeGateway gateway = closeLater(FakeGateway.start());
         gateway.loseRegistrationReplies(1);
         Map<String, IntConsumer> events =
-                Map.of("expired", gateway::expire, "replaced", gateway::replace, "removed", gateway::remove);
+                Map.of("expired", gateway::expire, "replaced", gateway::replace, "removed", gateway::evict);
         AtomicInteger calls = new AtomicInteger();
         GatewayClient client = closeLater(GatewayClient.builder()
                 .targets(List.of("127.0.0.1:" + gateway.port(), "localhost:" + gateway.port())
@@ -462,7 +499,7 @@ class SharedCasesTest {
         if (caller.equals("session")) {
             register(client, new SessionListener() {});
         } else {
-            client.watch(new WatchListener() {}, scheduler, new Random(1));
+            client.watch(view -> {}, scheduler, new Random(1));
         }
         refuse(gateway, code, requested);
         scheduler.runNext();
@@ -541,13 +578,11 @@ class SharedCasesTest {
         WatchChanges.Builder changes = WatchChanges.newBuilder()
                 .addChanges(WatchChange.newBuilder().setRevision(1).setNode(node(change)));
 
-        assembler.apply(WatchNodesResponse.newBuilder().setSnapshot(nodes).build(), new WatchListener() {});
-        assembler.apply(
-                WatchNodesResponse.newBuilder()
-                        .setRevision(1)
-                        .setChanges(changes)
-                        .build(),
-                new WatchListener() {});
+        assembler.apply(WatchNodesResponse.newBuilder().setSnapshot(nodes).build());
+        assembler.apply(WatchNodesResponse.newBuilder()
+                .setRevision(1)
+                .setChanges(changes)
+                .build());
 
         ClusterView view = assembler.view();
         assertThat(view.nodes().keySet()).hasToString("[" + live + "]");
@@ -560,21 +595,11 @@ class SharedCasesTest {
     @SharedCases("unknown-changes")
     void unknownChange_isSkipped_andAdvancesTheRevision(String messages, String delivered) {
         List<Long> revisions = new ArrayList<>();
-        List<List<ClusterChange>> calls = new ArrayList<>();
-        WatchListener listener = new WatchListener() {
-            @Override
-            public void changed(List<ClusterChange> changes, ClusterView view) {
-                calls.add(changes);
-                changes.forEach(change -> revisions.add(change.revision()));
-            }
-        };
         ViewAssembler assembler = new ViewAssembler();
         assembler.begin(false);
-        assembler.apply(
-                WatchNodesResponse.newBuilder()
-                        .setSnapshot(WatchSnapshot.newBuilder().setComplete(true))
-                        .build(),
-                listener);
+        assembler.apply(WatchNodesResponse.newBuilder()
+                .setSnapshot(WatchSnapshot.newBuilder().setComplete(true))
+                .build());
 
         long revision = 0;
         for (String message : messages.split(", ", -1)) {
@@ -583,35 +608,31 @@ class SharedCasesTest {
                 WatchChange.Builder change = WatchChange.newBuilder().setRevision(++revision);
                 changes.addChanges(kind.equals("node") ? change.setNode(node("1=active")) : change);
             }
-            assembler.apply(
-                    WatchNodesResponse.newBuilder()
-                            .setRevision(revision)
-                            .setChanges(changes)
-                            .build(),
-                    listener);
-            assertThat(assembler.view().revision().number()).isEqualTo(revision);
+            assembler.apply(WatchNodesResponse.newBuilder()
+                    .setRevision(revision)
+                    .setChanges(changes)
+                    .build());
+            revisions.add(assembler.view().revision().number());
         }
 
         assertThat(revisions).hasToString("[" + delivered + "]");
-        assertThat(calls).noneMatch(List::isEmpty);
     }
 
     @ParameterizedTest
     @SharedCases("other-branches")
     void progressOnAnotherBranch_isAGap_unlessTheNamespaceIsEmpty(long revision, boolean needsSnapshot) {
-        WatchListener listener = new WatchListener() {};
         WatchNodesResponse.Builder message = WatchNodesResponse.newBuilder().setRevision(revision);
         ViewAssembler assembler = new ViewAssembler();
         assembler.begin(false);
         message.setBranch(1).getSnapshotBuilder().setComplete(true);
-        assembler.apply(message.build(), listener);
+        assembler.apply(message.build());
         message.setBranch(2).setProgress(WatchProgress.getDefaultInstance());
 
         if (needsSnapshot) {
-            assertThatThrownBy(() -> assembler.apply(message.build(), listener))
+            assertThatThrownBy(() -> assembler.apply(message.build()))
                     .hasMessageContaining("the watch has reached revision");
         } else {
-            assembler.apply(message.build(), listener);
+            assembler.apply(message.build());
             assertThat(assembler.view().revision().number()).isZero();
         }
     }

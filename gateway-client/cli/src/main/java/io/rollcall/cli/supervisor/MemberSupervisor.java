@@ -2,8 +2,8 @@ package io.rollcall.cli.supervisor;
 
 import io.rollcall.cli.supervisor.Membership.AbandonedException;
 import io.rollcall.cli.supervisor.Volume.Entry;
-import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterStart;
+import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Stats;
@@ -129,11 +129,11 @@ public final class MemberSupervisor {
 
     private Optional<Role> findRole(Membership membership, Optional<ClusterStart> start, Peers peers)
             throws IOException, InterruptedException, AbandonedException {
-        ClusterChange.BootstrapState bootstrap = peers.view().bootstrap();
+        ClusterView view = peers.view();
         // The node stopped before it recorded the reply to its ready report, so only the gateway knows the outcome.
         boolean isCreator = start.filter(ClusterStart::bootstrap).isPresent()
                 && !volume.epochFile().hasBeenReady();
-        if (isCreator && !(bootstrap.confirmed() && bootstrap.nodeId().equals(OptionalInt.of(node.id())))) {
+        if (isCreator && !(view.bootstrapConfirmed() && view.bootstrapNodeId().equals(OptionalInt.of(node.id())))) {
             throw new AbandonedException();
         }
         Optional<String> conflict = peers.findConflict(volume.read(Entry.CLUSTER));
@@ -147,7 +147,7 @@ public final class MemberSupervisor {
             }
             return start.flatMap(known -> role);
         }
-        if (recipe.position().isEmpty() || !bootstrap.confirmed()) {
+        if (recipe.position().isEmpty() || !view.bootstrapConfirmed()) {
             node.log().accept("waiting for a ready member");
             membership.publish(status("", ""));
             return Optional.empty();
@@ -229,7 +229,7 @@ public final class MemberSupervisor {
                 && !membership.isReportPending()
                 && membership
                         .peers()
-                        .filter(peers -> peers.view().bootstrap().confirmed()
+                        .filter(peers -> peers.view().bootstrapConfirmed()
                                 && peers.ready().isEmpty())
                         .filter(peers -> peers.statuses().keySet().containsAll(members.without(node.id())))
                         .isPresent();

@@ -5,7 +5,6 @@ import io.rollcall.client.ClusterStart;
 import io.rollcall.client.EpochEndedException;
 import io.rollcall.client.EpochFile;
 import io.rollcall.client.GatewayException;
-import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionState;
@@ -43,12 +42,9 @@ final class Membership implements AutoCloseable {
             }
 
             @Override
-            public void heartbeatLost(GatewayException cause) {
-                Subprocess server = unconfirmedBootstrap;
-                if (server != null) {
-                    node.log().accept("lost the gateway before the bootstrap was confirmed; killing the server");
-                    server.kill();
-                }
+            public void outage(GatewayException cause) {
+                super.outage(cause);
+                killUnconfirmedBootstrap();
             }
         });
     }
@@ -89,15 +85,11 @@ final class Membership implements AutoCloseable {
                 .map(view -> new Peers(node.id(), view));
     }
 
-    /** Sends the status unless the gateway already lists it. Callers repeat this, so a failure is only logged. */
+    /** Sends the status in the background if it has changed. A failure must not stop the server. */
     void publish(SupervisorStatus status) {
-        Optional<Node> listed = peers().flatMap(peers -> peers.view().find(node.id()));
         try {
-            if (listed.isPresent()
-                    && !SupervisorStatus.of(listed.get().metadata()).equals(status)) {
-                member.update(describe(status));
-            }
-        } catch (GatewayException | IllegalStateException e) {
+            member.update(describe(status));
+        } catch (IllegalArgumentException | IllegalStateException e) {
             node.log().accept("cannot publish the node's status: " + e.getMessage());
         }
     }
@@ -108,6 +100,17 @@ final class Membership implements AutoCloseable {
      */
     void guardBootstrap(Subprocess server) {
         unconfirmedBootstrap = server;
+        if (member.disconnectedSince().isPresent()) {
+            killUnconfirmedBootstrap();
+        }
+    }
+
+    private void killUnconfirmedBootstrap() {
+        Subprocess server = unconfirmedBootstrap;
+        if (server != null) {
+            node.log().accept("lost the gateway before the bootstrap was confirmed; killing the server");
+            server.kill();
+        }
     }
 
     /** Reports the node's readiness, and whether it is the leader. */

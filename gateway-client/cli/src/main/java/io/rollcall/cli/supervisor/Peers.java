@@ -21,8 +21,7 @@ record Peers(int self, ClusterView view) {
     /** Returns the nodes that hold a lease, including this one. */
     List<Node> live() {
         return view.nodes().values().stream()
-                .filter(node -> node.leaderEligible()
-                        && node.epoch() == view.bootstrap().epoch())
+                .filter(node -> node.leaderEligible() && node.epoch() == view.epoch())
                 .toList();
     }
 

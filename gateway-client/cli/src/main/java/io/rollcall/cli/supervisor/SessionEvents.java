@@ -23,6 +23,11 @@ class SessionEvents implements SessionListener {
         log.accept("reconnected to the gateway");
     }
 
+    @Override
+    public void updateRefused(GatewayException cause) {
+        log.accept("cannot publish the node's status: " + cause.getMessage());
+    }
+
     static void requireOpen(SessionState state) {
         if (state.isTerminal()) {
             throw SupervisorException.refused(

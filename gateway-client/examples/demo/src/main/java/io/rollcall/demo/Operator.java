@@ -32,9 +32,12 @@ final class Operator implements AutoCloseable {
     /** Ends the cluster of an earlier run, for which nodes with empty disks would otherwise wait indefinitely (B4). */
     void resetIfBootstrapped(String namespace) {
         GatewayClient client = client(namespace);
-        if (client.stats().bootstrapped()) {
-            long epoch =
-                    client.resetBootstrap("the demo starts a new cluster", true).epoch();
+        if (client.stats().bootstrapInitiated()) {
+            long epoch = client.resetBootstrap(
+                            "the demo starts a new cluster",
+                            true,
+                            client.stats().revision().epoch())
+                    .epoch();
             System.out.println(
                     namespace + ": reset to epoch " + epoch + ", because the demo's nodes start with empty disks");
         }

@@ -31,7 +31,7 @@ final class ClientDiscovery extends RollcallDiscoveryStrategy {
         CompletableFuture<Optional<GatewayException>> firstFailure = new CompletableFuture<>();
         watch = connect().watch(new WatchListener() {
             @Override
-            public void snapshot(ClusterView view) {
+            public void viewChanged(ClusterView view) {
                 firstFailure.complete(Optional.empty());
             }
 

@@ -55,8 +55,7 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
     /** Includes suspected members, because a member that has lost the gateway may still be reachable. */
     static List<DiscoveryNode> discover(Optional<ClusterView> latest, Function<Node, Optional<Address>> address) {
         return latest.stream()
-                .flatMap(view -> view.nodes().values().stream()
-                        .filter(node -> node.epoch() == view.bootstrap().epoch()))
+                .flatMap(view -> view.nodes().values().stream().filter(node -> node.epoch() == view.epoch()))
                 .filter(node -> !node.joining() && isHazelcast(node))
                 .flatMap(node -> address.apply(node).stream())
                 .<DiscoveryNode>map(SimpleDiscoveryNode::new)

@@ -153,7 +153,7 @@ final class Membership implements Closeable {
             case EPOCH_ENDED ->
                 throw new IOException("epoch " + start.epoch() + " has ended, because the namespace was reset");
             case REPLACED -> throw new IOException("another process has registered as node " + member.nodeId());
-            case REMOVED -> throw new IOException("node " + member.nodeId() + " was evicted or revoked");
+            case EVICTED -> throw new IOException("node " + member.nodeId() + " was evicted or revoked");
             default -> requireConfigured();
         }
         requireAlive();
@@ -165,7 +165,7 @@ final class Membership implements Closeable {
         }
         member.reportLeader(member.nodeId(), term);
         // If there are two groups, only the one whose leader the gateway has accepted gets new members.
-        if (member.view().map(view -> view.leader().nodeId()).equals(Optional.of(OptionalInt.of(member.nodeId())))) {
+        if (member.view().map(view -> view.leaderId()).equals(Optional.of(OptionalInt.of(member.nodeId())))) {
             admitNextNode();
         }
     }

@@ -57,6 +57,7 @@ class AdmissionsTest {
                 Instant.EPOCH,
                 Instant.EPOCH,
                 1,
+                1,
                 epoch,
                 true,
                 false,

@@ -109,7 +109,7 @@ public final class FakeGateway implements AutoCloseable {
     }
 
     /** Removes the node, as an operator would. */
-    public void remove(int nodeId) {
+    public void evict(int nodeId) {
         namespace.endSession(nodeId, SessionEnd.SESSION_END_REMOVED);
     }
 

@@ -60,7 +60,7 @@ public final class GatewayXdsCredentials extends XdsCredentialsProvider {
                         + " (expected: " + KNOWN_SETTINGS + ")");
             }
         }
-        NodeCredentials files = new NodeCredentials(
+        NodeCredentials files = NodeCredentials.of(
                 file(config, CERTIFICATE), file(config, KEY), file(config, CA_CERTIFICATES), file(config, TOKEN));
         return new GatewayChannelCredentials(files, text(config, SERVER_NAME));
     }

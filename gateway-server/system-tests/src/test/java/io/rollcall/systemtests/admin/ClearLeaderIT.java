@@ -76,7 +76,7 @@ class ClearLeaderIT {
             cli.ok("cluster clear-leader alpha --reason mistake --yes");
 
             awaitTerm(member, 5);
-            assertThat(member.view().orElseThrow().leader().nodeId()).hasValue(1);
+            assertThat(member.view().orElseThrow().leaderId()).hasValue(1);
             assertThat(member.view().orElseThrow().revision().epoch()).isOne();
             assertThat(NodeCalls.heartbeat(other, 2, 22).getStatus()).isEqualTo("acknowledged");
         }
@@ -86,8 +86,7 @@ class ClearLeaderIT {
     }
 
     private static void awaitTerm(ClusterMember member, long term) {
-        await().until(() ->
-                member.view().filter(view -> view.leader().term() == term).isPresent());
+        await().until(() -> member.view().filter(view -> view.term() == term).isPresent());
     }
 
     private static void assertClearedAfterRestart(GatewayBuilder builder) throws Exception {

@@ -305,7 +305,7 @@ class LeasesIT {
             System.out.println("LeasesIT: a killed process was suspected after " + after.toMillis()
                     + " ms (grace 1000 ms, suspect-after 200 s)");
             assertThat(after).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(20));
-            assertThat(operator.stats().failed())
+            assertThat(operator.stats().failedNodes())
                     .as("a suspected node does not count as failed")
                     .isZero();
         }
@@ -324,7 +324,7 @@ class LeasesIT {
             assertThat(heartbeat(silent, 1).getStatus()).isEqualTo("acknowledged");
             await("the node to expire")
                     .pollInterval(Duration.ofMillis(5))
-                    .until(() -> operator.stats().failed() == 1);
+                    .until(() -> operator.stats().failedNodes() == 1);
             long failed = System.nanoTime();
             System.out.println("LeasesIT: last heartbeat to expiry took " + (failed - lastHeartbeat) / 1_000_000
                     + " ms (timeout " + TIMEOUT.toMillis() + " ms, sweep 100 ms)");

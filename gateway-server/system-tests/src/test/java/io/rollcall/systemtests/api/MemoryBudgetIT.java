@@ -8,7 +8,6 @@ import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.api.HeldStreams.StreamSpec;
@@ -145,7 +144,7 @@ class MemoryBudgetIT {
                 long incarnation = client.register(NodeDescription.of("10.0.0." + id, 5000))
                         .registration()
                         .incarnation();
-                watches.add(client.watch(new WatchListener() {}));
+                watches.add(client.watch());
                 HeartbeatRequest heartbeat = HeartbeatRequest.newBuilder()
                         .setNodeId(id)
                         .setIncarnation(incarnation)

@@ -8,7 +8,6 @@ import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
-import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.registry.watch.Replay;
@@ -99,7 +98,7 @@ class WatchIT {
                                 gateway.certs().namespace("alpha").nodeDirectory(5)))
                         .deadline(JvmSetup.TIMEOUT)
                         .build();
-                ClusterWatch watch = client.watch(new WatchListener() {})) {
+                ClusterWatch watch = client.watch()) {
             Replay uninterrupted = new Replay();
             Replay interrupted = new Replay();
             Replay beta = new Replay();

@@ -3,8 +3,6 @@ package io.rollcall.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.client.ClusterChange;
-import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
@@ -12,13 +10,18 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
-import io.rollcall.client.WatchListener;
+import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.connection.Replies;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.ReplyTap;
 import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.v1.RegisterNodeRequest;
+import io.rollcall.v1.WatchChange;
+import io.rollcall.v1.WatchNodesResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,11 +72,12 @@ final class BusyNamespace implements AutoCloseable {
         return gateways.stream().map(RunningGateway::target).toList();
     }
 
-    private GatewayClient client(List<String> targets, Path credentialsDir, ReplyRecorder replies) {
+    private GatewayClient client(List<String> targets, Path credentialsDir, ReplyTap replies) {
         GatewayClient client = GatewayClient.builder()
                 .targets(targets)
                 .credentials(NodeCredentials.fromDirectory(credentialsDir))
                 .intercept(replies)
+                .intercept((ReplyTap) this::recordAcknowledgment)
                 .build();
         clients.add(client);
         return client;
@@ -82,7 +86,7 @@ final class BusyNamespace implements AutoCloseable {
     private void watch(List<String> targets) {
         Watcher watcher = new Watcher();
         watchers.add(watcher);
-        client(targets, credentials.operatorDirectory(), new ReplyRecorder()).watch(watcher);
+        client(targets, credentials.operatorDirectory(), watcher).watch();
         await("a snapshot").atMost(Duration.ofMinutes(1)).until(() -> watcher.snapshots.get() > 0);
     }
 
@@ -106,8 +110,13 @@ final class BusyNamespace implements AutoCloseable {
                     timer));
             return;
         }
-        NodeSession session =
-                new DiscoveryNode(client(targets(), credentials.nodeDirectory(id), replies)).joinCluster(NODE);
+        NodeSession session = new DiscoveryNode(client(targets(), credentials.nodeDirectory(id), replies))
+                .joinCluster(NODE, new SessionListener() {
+                    @Override
+                    public void updateRefused(GatewayException cause) {
+                        permanentFailures.add(cause.toString());
+                    }
+                });
         if (id == 2) {
             timer.scheduleWithFixedDelay(() -> change(session), 0, 500, TimeUnit.MILLISECONDS);
         }
@@ -117,11 +126,14 @@ final class BusyNamespace implements AutoCloseable {
         String changeId = Integer.toString(changes.incrementAndGet());
         try {
             session.update(NODE.metadata(Map.of(CHANGE, changeId)));
-            acknowledged.add(changeId);
         } catch (RuntimeException e) {
-            if (!(e instanceof GatewayException refused && refused.isTransient())) {
-                permanentFailures.add(e.toString());
-            }
+            permanentFailures.add(e.toString());
+        }
+    }
+
+    private void recordAcknowledgment(Object request, Object reply) {
+        if (request instanceof RegisterNodeRequest update && update.containsMetadata(CHANGE)) {
+            acknowledged.add(update.getMetadataOrThrow(CHANGE));
         }
     }
 
@@ -171,7 +183,7 @@ final class BusyNamespace implements AutoCloseable {
                 }));
     }
 
-    private static final class Watcher implements WatchListener {
+    private static final class Watcher implements ReplyTap {
         private final AtomicInteger snapshots = new AtomicInteger();
         private final Set<String> seen = ConcurrentHashMap.newKeySet();
         private final Map<Integer, Instant> joined = new ConcurrentHashMap<>();
@@ -179,18 +191,19 @@ final class BusyNamespace implements AutoCloseable {
         private long revision;
 
         @Override
-        public void snapshot(ClusterView view) {
-            snapshots.incrementAndGet();
-        }
-
-        @Override
-        public void changed(List<ClusterChange> changes, ClusterView view) {
-            for (ClusterChange change : changes) {
-                if (change.revision() != ++revision) {
+        public void onReply(Object request, Object reply) {
+            if (!(reply instanceof WatchNodesResponse message)) {
+                return;
+            }
+            if (message.getSnapshot().getComplete()) {
+                snapshots.incrementAndGet();
+            }
+            for (WatchChange change : message.getChanges().getChangesList()) {
+                if (change.getRevision() != ++revision) {
                     violations.add("revision gap before " + change);
                 }
-                if (change instanceof ClusterChange.NodeChanged nodeChanged) {
-                    recordNode(nodeChanged.node());
+                if (change.hasNode()) {
+                    recordNode(Replies.node(change.getNode()));
                 }
             }
         }

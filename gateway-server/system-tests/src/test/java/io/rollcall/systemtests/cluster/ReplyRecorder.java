@@ -1,43 +1,19 @@
 package io.rollcall.systemtests.cluster;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
+import io.rollcall.systemtests.harness.ReplyTap;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.RegisterNodeResponse;
 import java.time.Duration;
 
 /** Records the registration and heartbeat replies that one node receives, with any kind of client. Thread-safe. */
-final class ReplyRecorder implements ClientInterceptor {
+final class ReplyRecorder implements ReplyTap {
     private long lastAckNanos = System.nanoTime();
     private long maxGapNanos;
     private int notFoundCount;
     private int bootstrapGrants;
 
     @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-            @Override
-            public void start(ClientCall.Listener<R> listener, Metadata headers) {
-                super.start(
-                        new SimpleForwardingClientCallListener<>(listener) {
-                            @Override
-                            public void onMessage(R reply) {
-                                recordReply(reply);
-                                super.onMessage(reply);
-                            }
-                        },
-                        headers);
-            }
-        };
-    }
-
-    private synchronized void recordReply(Object reply) {
+    public synchronized void onReply(Object request, Object reply) {
         if (reply instanceof RegisterNodeResponse registered && registered.getIsBootstrap()) {
             bootstrapGrants++;
         } else if (reply instanceof HeartbeatResponse heartbeat

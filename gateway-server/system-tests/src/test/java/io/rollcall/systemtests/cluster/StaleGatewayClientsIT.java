@@ -15,7 +15,6 @@ import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionState;
-import io.rollcall.client.WatchListener;
 import io.rollcall.client.internal.session.LeaderReports;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.EtcdProcess;
@@ -115,7 +114,7 @@ class StaleGatewayClientsIT {
                 cutAt,
                 Map.of(
                         "reported", () -> true,
-                        "Java watch", () -> isNode3(watch.view().flatMap(ClusterView::leaderNode)),
+                        "Java watch", () -> isNode3(watch.view().flatMap(ClusterView::leader)),
                         "Java read", () -> isNode3(reader.leader().leader()),
                         "Python watch", () -> lastPythonLine().contains("watch=3"),
                         "Python read", () -> lastPythonLine().contains("read=3 stale=False")));
@@ -214,7 +213,7 @@ class StaleGatewayClientsIT {
         }));
         targets = List.of(isolated.target(), entrance.target());
         GatewayClient node = client(targets, Duration.ofSeconds(10));
-        watch = node.watch(new WatchListener() {});
+        watch = node.watch();
         reader = client(targets, Duration.ofSeconds(10));
         reader.leader();
         await().until(() -> watch.view().isPresent());

@@ -43,7 +43,7 @@ class ShadedClientIT {
                     OpenSsl.ensureAvailability();
                     System.out.println("message: " + NodeInfo.getDescriptor().getFullName());
                     try (GatewayClient client = GatewayClient.builder().settings(System::getProperty).build()) {
-                        client.resetBootstrap("test", true);
+                        client.resetBootstrap("test", true, 1);
                     } catch (GatewayException e) {
                         System.out.println("reason: " + e.reason().orElse(e.getMessage()));
                     }

@@ -3,13 +3,10 @@ package io.rollcall.systemtests.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.client.ClusterChange;
-import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
-import io.rollcall.client.WatchListener;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -105,17 +102,7 @@ final class FirstYearNodes implements AutoCloseable {
                 };
                 client.register(NodeDescription.of("10.0.0.1", 5000), listener, Duration.ofMinutes(5));
             }
-            client.watch(new WatchListener() {
-                @Override
-                public void snapshot(ClusterView view) {
-                    view.nodes().values().forEach(node -> System.out.println("sees port " + node.port()));
-                }
-
-                @Override
-                public void changed(List<ClusterChange> changes, ClusterView view) {
-                    snapshot(view);
-                }
-            });
+            client.watch(view -> view.nodes().values().forEach(node -> System.out.println("sees port " + node.port())));
             new CountDownLatch(1).await();
         }
     }

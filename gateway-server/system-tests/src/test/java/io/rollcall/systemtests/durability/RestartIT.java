@@ -12,7 +12,6 @@ import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.WatchListener;
 import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.app.CrashingGateway;
 import io.rollcall.server.app.CrashingGateway.Point;
@@ -200,10 +199,9 @@ class RestartIT {
                             .build();
                     DiscoverySession session =
                             new DiscoveryNode(client).joinCluster(NodeDescription.of("10.0.0.1", 5000));
-                    ClusterWatch watch = client.watch(new WatchListener() {})) {
+                    ClusterWatch watch = client.watch()) {
                 session.reportLeader(session.nodeId(), OptionalLong.of(3));
-                await().until(() ->
-                        watch.view().map(view -> view.leader().term()).orElse(0L) == 3);
+                await().until(() -> watch.view().map(view -> view.term()).orElse(0L) == 3);
                 long incarnation = incarnationOfNode1(gateway);
                 gateway.shutDown();
                 try (InProcessGateway restarted = GatewayBuilder.in(dir)

@@ -163,8 +163,7 @@ class JavaEnrollmentIT {
     void aSessionAndAWatch_continueThroughRenewals_onOneConnection() throws Exception {
         Enrollment otherProcess = enroll();
         try (Relay relay = new Relay(gateway.port());
-                RecordingNode node =
-                        new RecordingNode(builder().target(relay.target()).build())) {
+                RecordingNode node = new RecordingNode(builder().target(relay.target()))) {
             await().until(() -> node.events.contains("snapshot"));
             for (long term = 1; term <= 3; term++) {
                 otherProcess.renewAt(List.of());
@@ -185,8 +184,11 @@ class JavaEnrollmentIT {
         enroll();
         List<String> events = new CopyOnWriteArrayList<>();
         try (Relay relay = new Relay(gateway.port());
-                GatewayClient client = builder().target(relay.target()).build()) {
-            client.watch(RecordingNode.recorder(events, events));
+                GatewayClient client = builder()
+                        .target(relay.target())
+                        .intercept(RecordingNode.watchEvents(events))
+                        .build()) {
+            client.watch(RecordingNode.watchOutages(events));
             await().until(() -> events.contains("snapshot"));
             Path issued = EnrolledFiles.current(dir);
 
@@ -317,7 +319,7 @@ class JavaEnrollmentIT {
                     .hasMessageContaining("their renewal failed")
                     .matches(e ->
                             ((GatewayException) e).reason().equals(Optional.of("certificate_revoked")) == isRevoked));
-            await().until(() -> member.state() == (isRevoked ? SessionState.REMOVED : SessionState.REJOINING));
+            await().until(() -> member.state() == (isRevoked ? SessionState.EVICTED : SessionState.REJOINING));
         }
     }
 

@@ -1,16 +1,18 @@
 package io.rollcall.systemtests.enrollment;
 
-import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
-import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.WatchListener;
 import io.rollcall.systemtests.harness.DiscoveryNode;
+import io.rollcall.systemtests.harness.ReplyTap;
+import io.rollcall.v1.WatchChange;
+import io.rollcall.v1.WatchNodesResponse;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -24,8 +26,8 @@ final class RecordingNode implements AutoCloseable {
     final GatewayClient client;
     final DiscoverySession session;
 
-    RecordingNode(GatewayClient client) {
-        this.client = client;
+    RecordingNode(GatewayClientBuilder builder) {
+        this.client = builder.intercept(watchEvents(events)).build();
         this.session = new DiscoveryNode(client)
                 .joinCluster(NodeDescription.of("10.0.0.1", 5000), new SessionListener() {
                     @Override
@@ -38,34 +40,35 @@ final class RecordingNode implements AutoCloseable {
                         outages.add("session: " + cause.getMessage());
                     }
                 });
-        client.watch(recorder(events, outages));
+        client.watch(watchOutages(outages));
     }
 
-    static WatchListener recorder(List<String> events, List<String> outages) {
-        return new WatchListener() {
-            @Override
-            public void snapshot(ClusterView view) {
+    /** Reads the stream's messages, because a view shows neither a repeated snapshot nor a brief change. */
+    static ReplyTap watchEvents(List<String> events) {
+        return (request, reply) -> {
+            if (!(reply instanceof WatchNodesResponse message)) {
+                return;
+            }
+            if (message.getSnapshot().getComplete()) {
                 events.add("snapshot");
             }
-
-            @Override
-            public void changed(List<ClusterChange> changes, ClusterView view) {
-                for (ClusterChange change : changes) {
-                    if (change instanceof ClusterChange.LeaderChanged changed) {
-                        events.add("term " + changed.leader().term());
-                    }
+            for (WatchChange change : message.getChanges().getChangesList()) {
+                if (change.hasLeader()) {
+                    events.add("term " + change.getLeader().getTerm());
+                } else if (change.hasRemovedNodeId()) {
+                    events.add("left " + change.getRemovedNodeId());
+                } else if (change.hasNode() && !change.getNode().getStatus().equals("active")) {
+                    events.add(change.getNode().getStatus() + " "
+                            + change.getNode().getNodeId());
                 }
             }
+        };
+    }
 
+    static WatchListener watchOutages(List<String> outages) {
+        return new WatchListener() {
             @Override
-            public void nodeSuspected(Node node) {
-                events.add("suspected " + node.id());
-            }
-
-            @Override
-            public void nodeLeft(Node node) {
-                events.add("left " + node.id());
-            }
+            public void viewChanged(ClusterView view) {}
 
             @Override
             public void outage(GatewayException cause) {

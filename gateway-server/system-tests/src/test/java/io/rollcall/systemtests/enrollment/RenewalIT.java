@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
@@ -108,8 +109,7 @@ class RenewalIT {
         assertThat(startPython(interpreter, PYTHON_ENROLLMENT, offlineToken, "offline-python")
                         .exitCode())
                 .isZero();
-        RecordingNode java = open(new RecordingNode(
-                GatewayClient.builder().enroll(token(1), dir.resolve("java")).build()));
+        RecordingNode java = open(new RecordingNode(GatewayClient.builder().enroll(token(1), dir.resolve("java"))));
         ChildProcess keep = open(ChildProcess.java(
                 List.of(),
                 Checkout.classPath("gateway-client/cli", "rollcall-cli"),
@@ -224,15 +224,14 @@ class RenewalIT {
     }
 
     /** Links to the four files from another directory, which the client does not recognize as enrolled. */
-    private GatewayClient clientThatNeverRenews(String name) throws Exception {
+    private GatewayClientBuilder clientThatNeverRenews(String name) throws Exception {
         Path links = Files.createDirectory(dir.resolve("links"));
         for (String file : List.of("cert.pem", "key.pem", "token.jwt", "ca.pem")) {
             Files.createSymbolicLink(links.resolve(file), dir.resolve(name).resolve(file));
         }
         return GatewayClient.builder()
                 .targets(enrollment(name).state().orElseThrow().targets())
-                .credentials(NodeCredentials.fromDirectory(links))
-                .build();
+                .credentials(NodeCredentials.fromDirectory(links));
     }
 
     private String issuerOf(String name) throws Exception {

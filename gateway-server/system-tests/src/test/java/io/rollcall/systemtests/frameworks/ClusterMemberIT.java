@@ -99,7 +99,7 @@ class ClusterMemberIT {
         assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 1)))
                 .hasMessageContaining("expected: 0 to " + highest);
         new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest)).close();
-        client(namespace.operatorDirectory()).resetBootstrap("test", true);
+        client(namespace.operatorDirectory()).resetBootstrap("test", true, 1);
 
         assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 2)))
                 .hasMessageContaining("member_of_epoch: " + (highest + 2));
@@ -113,7 +113,7 @@ class ClusterMemberIT {
         member.reportReady(member.awaitStart(TIMEOUT), TIMEOUT);
         GatewayClient operator = client(namespace.operatorDirectory());
 
-        operator.resetBootstrap("test", true);
+        operator.resetBootstrap("test", true, operator.stats().revision().epoch());
 
         await().until(() -> member.state() == SessionState.EPOCH_ENDED);
         assertThat(operator.nodes().nodes()).isEmpty();

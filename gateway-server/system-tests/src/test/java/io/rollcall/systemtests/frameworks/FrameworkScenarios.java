@@ -271,7 +271,8 @@ abstract class FrameworkScenarios {
         for (int id = 1; id <= MAX_MEMBERS; id++) {
             deleteStorage(id);
         }
-        operator.resetBootstrap("the next round", true);
+        operator.resetBootstrap(
+                "the next round", true, operator.stats().revision().epoch());
     }
 
     void deleteStorage(int id) throws IOException {

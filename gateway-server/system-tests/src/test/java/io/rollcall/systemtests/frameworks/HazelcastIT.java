@@ -198,7 +198,7 @@ class HazelcastIT extends InMemoryScenarios {
         Instance old = start(config(Map.of("credentials", settings(1).get("credentials"), "targets", relay.target())));
         relay.redirect(CLOSED_PORT);
         relay.closeConnections();
-        operator.resetBootstrap("a test", true);
+        operator.resetBootstrap("a test", true, operator.stats().revision().epoch());
         Instance current = start(config(settings(2)));
         old.serve();
 
@@ -223,7 +223,7 @@ class HazelcastIT extends InMemoryScenarios {
         Instance replaced = start(second);
         assertOneCluster(List.of(removed, replaced));
 
-        operator.remove(1);
+        operator.evict(1);
 
         await().until(() -> !removed.isRunning() && replaced.memberCount() == 1);
         assertThat(replaced.hazelcast().getMap("data").size()).isEqualTo(100);

@@ -8,7 +8,6 @@ import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
-import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -45,11 +44,12 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
         List<MemberProcess> members = startProcesses(1, 2);
         awaitOneCluster(members);
 
-        operator.remove(2);
+        operator.evict(2);
         assertExits(members.remove(1), "has been removed");
         awaitOneCluster(members);
 
-        operator.resetBootstrap("end the epoch", true);
+        operator.resetBootstrap(
+                "end the epoch", true, operator.stats().revision().epoch());
         assertExits(members.get(0), "epoch has ended");
     }
 
@@ -109,7 +109,7 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
             watch = closedAfterTest(GatewayClient.builder()
                             .settings(settings(credentials)::get)
                             .build())
-                    .watch(new WatchListener() {});
+                    .watch();
             for (int id = 1; id <= 3; id++) {
                 members.add(result(start(id)));
             }
@@ -179,9 +179,7 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
         }
 
         private void assertFirstEpoch() {
-            assertThat(view().bootstrap().epoch())
-                    .as("the epoch of %s", namespace)
-                    .isEqualTo(1);
+            assertThat(view().epoch()).as("the epoch of %s", namespace).isEqualTo(1);
         }
 
         private List<Integer> liveNodes() {

@@ -130,7 +130,10 @@ class JGroupsIT extends InMemoryScenarios {
         relay.redirect(CLOSED_PORT);
         ChannelMember successor = member(settings(2), "");
         await().until(() -> operator.nodes().nodes().isEmpty());
-        operator.resetBootstrap("the old member still answers probes", true);
+        operator.resetBootstrap(
+                "the old member still answers probes",
+                true,
+                operator.stats().revision().epoch());
         successor.connect();
         assertThat(epoch()).isEqualTo(2);
         assertThat(old.channel.isConnected()).isTrue();
@@ -149,7 +152,7 @@ class JGroupsIT extends InMemoryScenarios {
         ChannelMember removed = member(settings(2), "").connect();
         ChannelMember replaced = member(settings(3), "").connect();
 
-        operator.remove(2);
+        operator.evict(2);
         ChannelMember replacement = member(settings(3), "").connect();
 
         await().until(() -> !removed.channel.isConnected() && !replaced.channel.isConnected());

@@ -128,14 +128,15 @@ class PekkoIT extends InMemoryScenarios {
         assertShutsDown(first, firstLog, "another process has registered");
 
         PekkoFramework.awaitReady(second);
-        operator.remove(1);
+        operator.evict(1);
         assertShutsDown(second, secondLog, "has been removed");
     }
 
     @Test
     @Tag("long")
     void b3_aBootstrapNodeWhoseEpochEndsBeforeItIsReady_startsOverInTheSameActorSystem() throws Exception {
-        beforeTheFirstReadyReport(() -> operator.resetBootstrap("end the epoch", true));
+        beforeTheFirstReadyReport(() -> operator.resetBootstrap(
+                "end the epoch", true, operator.stats().revision().epoch()));
 
         assertOneCluster(startConcurrently(2));
 
@@ -151,7 +152,10 @@ class PekkoIT extends InMemoryScenarios {
         Framework.Member oldMember = PekkoFramework.awaitReady(old);
         relay.redirect(1);
         await().until(() -> operator.nodes().nodes().stream().noneMatch(Node::isLive));
-        operator.resetBootstrap("the old member still answers probes", true);
+        operator.resetBootstrap(
+                "the old member still answers probes",
+                true,
+                operator.stats().revision().epoch());
 
         Framework.Member current = PekkoFramework.awaitReady(create(2, ""));
         assertThat(epoch()).isEqualTo(2);

@@ -11,6 +11,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.client.EpochEndedException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
+import io.rollcall.client.LeaderConflict;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
@@ -200,7 +201,7 @@ class RatisIT extends FrameworkScenarios {
     void aNodeThatIsRemovedFromTheGateway_stops_andStaysAPeerUntilItIsRemovedFromTheGroup() throws Exception {
         formGroup(3);
 
-        operator.remove(3);
+        operator.evict(3);
         assertStops(3, "node 3 was evicted or revoked");
         assertAllReplicate();
         assertThat(peerIds(1)).hasSize(3);
@@ -280,7 +281,7 @@ class RatisIT extends FrameworkScenarios {
     @Tag("long")
     void b7_aMemberOfAnEndedEpoch_isRefused_andItsStorageIsUntouched() throws Exception {
         formGroup(1);
-        operator.resetBootstrap("test", true);
+        operator.resetBootstrap("test", true, operator.stats().revision().epoch());
         assertStops(1, "epoch 1 has ended");
         Map<Path, HashCode> before = checksums(storage(1));
         start(2);
@@ -306,7 +307,7 @@ class RatisIT extends FrameworkScenarios {
                 .extracting(RaftPeer::getId)
                 .containsExactly(peerId(1));
 
-        operator.resetBootstrap("test", true);
+        operator.resetBootstrap("test", true, operator.stats().revision().epoch());
 
         Running member = joining.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         member.write("new");
@@ -348,8 +349,8 @@ class RatisIT extends FrameworkScenarios {
 
         start(1);
 
-        await().untilAsserted(() ->
-                assertThat(operator.leader().conflict()).contains(new Leadership.Conflict(term, 2, 1, 1)));
+        await().untilAsserted(
+                        () -> assertThat(operator.leader().conflict()).contains(new LeaderConflict(term, 2, 1, 1)));
         start(3);
         assertThat(peerIds(3)).containsExactlyInAnyOrder(peerId(2), peerId(3));
         assertThat(peerIds(1)).containsExactly(peerId(1));

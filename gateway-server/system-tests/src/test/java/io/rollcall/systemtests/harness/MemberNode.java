@@ -57,7 +57,7 @@ public final class MemberNode implements SessionListener, AutoCloseable {
     }
 
     @Override
-    public void heartbeatLost(GatewayException cause) {
+    public void outage(GatewayException cause) {
         lost.add(String.valueOf(cause.getMessage()));
         if (!cause.code().equals("DEADLINE_EXCEEDED")) {
             failed.add(String.valueOf(cause.getMessage()));
@@ -77,7 +77,7 @@ public final class MemberNode implements SessionListener, AutoCloseable {
         return registrations;
     }
 
-    /** Returns the error message of each heartbeat that was not acknowledged. */
+    /** Returns the error message of each kind of failed heartbeat, once per outage. */
     public List<String> lostHeartbeats() {
         return lost;
     }

@@ -190,7 +190,7 @@ class CommandLineIT {
      */
     private static Command watch(Path credentials) {
         Command watch = command(credentials, "node", "watch", "--json", "--count", "3");
-        watch.awaitLine("{\"event\":\"snapshot\"");
+        watch.awaitLine("{\"event\":\"view\"");
         return watch;
     }
 
@@ -291,9 +291,7 @@ class CommandLineIT {
                     .endsWith("node/1 evicted");
             assertThat(runForOutput(EXIT_NOT_FOUND, operator("alpha"), "node", "evict", "--yes", "1"))
                     .contains("node/1 is not registered");
-            assertThat(watch.awaitExit(EXIT_OK))
-                    .filteredOn(line -> line.startsWith("{\"event\":\"node\""))
-                    .hasSize(1);
+            assertThat(watch.awaitExit(EXIT_OK)).last().asString().contains("\"identity\":\"node/1\"");
         }
     }
 
@@ -313,14 +311,16 @@ class CommandLineIT {
                     .contains("PERMISSION_DENIED");
 
             try (Command watch = command(reader, "node", "watch", "--json", "--count", "2")) {
-                watch.awaitLine("{\"event\":\"snapshot\"");
+                watch.awaitLine("{\"event\":\"view\"");
                 assertThat(runForOutput(EXIT_OK, operator("zero"), "node", "evict", "--yes", "0"))
                         .endsWith("node/0 evicted");
-                assertThat(watch.awaitExit(EXIT_OK))
-                        .contains(
-                                "{\"event\":\"leader\",\"leader_id\":0,\"term\":1,\"conflict\":null}",
-                                "{\"event\":\"removed\",\"node_id\":0}",
-                                "{\"event\":\"leader\",\"leader_id\":null,\"term\":1,\"conflict\":null}");
+                List<String> views = watch.awaitExit(EXIT_OK);
+                assertThat(views).first().asString().contains("\"term\":1,\"leader\":{\"node_id\":0,", "node/0");
+                assertThat(views)
+                        .last()
+                        .asString()
+                        .contains("\"term\":1,\"leader\":null")
+                        .doesNotContain("node/0");
             }
         }
     }
@@ -525,7 +525,7 @@ class CommandLineIT {
         Path node = node("epsilon", 1);
         String capabilities = "a".repeat(60) + "," + "b".repeat(60);
         try (Command watch = command(node, "node", "watch", "--json")) {
-            watch.awaitLine("{\"event\":\"snapshot\",\"revision\":");
+            watch.awaitLine("{\"event\":\"view\"");
             try (GatewayClient client = client(node)) {
                 new DiscoveryNode(client).joinCluster(NODE.capabilities(capabilities.split(",")));
                 run(EXIT_OK, node, "cluster", "report-leader", "1", "--term", "3");
@@ -533,11 +533,10 @@ class CommandLineIT {
                 assertThat(runForOutput(EXIT_OK, node, "node", "list")).endsWith(capabilities);
                 assertThat(runForOutput(EXIT_OK, node, "node", "watch", "--count", "0"))
                         .contains(capabilities);
-                String leader = "{\"event\":\"leader\",\"leader_id\":1,\"term\":3,\"conflict\":null}";
-                assertThat(run(EXIT_OK, node, "node", "watch", "--count", "0", "--json"))
-                        .contains(leader);
-                watch.awaitLine(leader);
-                watch.awaitLine("{\"event\":\"bootstrap\",\"epoch\":1,\"node_id\":1,\"bootstrap\":\"confirmed\"}");
+                String view = runForOutput(EXIT_OK, node, "node", "watch", "--count", "0", "--json");
+                assertThat(view)
+                        .contains("\"epoch\":1,\"term\":3,\"leader\":{\"node_id\":1,", "\"bootstrap\":\"confirmed\"");
+                watch.awaitLine(view.substring(0, view.indexOf("\"last_seen\"")));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.rollcall.systemtests.interop;
 
 import static io.rollcall.systemtests.interop.ExternalMaven.find;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.distribution.Distribution;
@@ -80,7 +81,7 @@ class ExternalProjectIT {
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("gateway"));
                 ChildProcess watch = gateway.commandLine(
                         gateway.certs().namespace("alpha").nodeDirectory(2), "node", "watch", "--json")) {
-            watch.awaitLine("{\"event\":\"snapshot\"");
+            watch.awaitLine("{\"event\":\"view\"");
             try (ChildProcess node = ChildProcess.java(
                     classPath,
                     program.group(2),
@@ -88,11 +89,11 @@ class ExternalProjectIT {
                             gateway.target(),
                             gateway.certs().namespace("alpha").nodeDirectory(1).toString()))) {
                 node.awaitLine("node 1 is ready");
-                watch.awaitLine(
-                        "{\"event\":\"node\",\"node\":{\"identity\":\"node/1\",\"node_id\":1,\"status\":\"active\"");
+                watch.awaitText("{\"identity\":\"node/1\",\"node_id\":1,\"status\":\"active\"");
                 node.terminate();
             }
-            watch.awaitLine("{\"event\":\"removed\",\"node_id\":1");
+            await().untilAsserted(
+                            () -> assertThat(watch.lines()).last().asString().endsWith("\"nodes\":[]}"));
         }
     }
 }

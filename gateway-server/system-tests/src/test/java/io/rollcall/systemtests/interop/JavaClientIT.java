@@ -7,7 +7,6 @@ import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.SessionState;
-import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.ClientResources;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -71,7 +70,7 @@ class JavaClientIT {
         try (RunningGateway first = start.call();
                 MemberNode node = new MemberNode(List.of(first.target()), credentials(first, 1))) {
             node.session().markJoined();
-            ClusterWatch watch = node.client().watch(new WatchListener() {});
+            ClusterWatch watch = node.client().watch();
             await().until(() -> watch.view().isPresent());
             first.close();
             await().until(() -> node.session().state() == SessionState.DISCONNECTED);

@@ -67,12 +67,13 @@ class KeycloakGuideIT {
             assertThat(second.lines()).anyMatch(line -> line.matches(".*new cluster view.* \\(2\\) .*"));
             assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(1, 2);
 
-            operator.remove(2);
+            operator.evict(2);
             assertThat(second.exitCode()).isEqualTo(1);
             second.awaitText("has been removed");
             assertThat(first.isAlive()).isTrue();
 
-            operator.resetBootstrap("end the epoch", true);
+            operator.resetBootstrap(
+                    "end the epoch", true, operator.stats().revision().epoch());
             assertThat(first.exitCode()).isEqualTo(1);
             first.awaitText("epoch has ended");
         }

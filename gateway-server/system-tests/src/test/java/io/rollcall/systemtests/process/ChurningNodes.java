@@ -1,7 +1,6 @@
 package io.rollcall.systemtests.process;
 
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
@@ -79,7 +78,7 @@ final class ChurningNodes implements AutoCloseable {
         running.add(node);
         joins++;
         if (joins % WATCHER_RATIO == 0) {
-            node.client().watch(new WatchListener() {});
+            node.client().watch();
         }
         if (joins % CRASH_RATIO == 0) {
             crash(namespace, size + id);

@@ -92,9 +92,9 @@ class RealWorldPemIT {
                         .start();
                 GatewayClient client = GatewayClient.builder()
                         .target("localhost:" + gateway.port())
-                        .credentials(new NodeCredentials(cert, key, ca, token))
+                        .credentials(NodeCredentials.of(cert, key, ca, token))
                         .build()) {
-            assertThat(client.stats().total()).isZero();
+            assertThat(client.stats().totalNodes()).isZero();
             for (int port : List.of(
                     gateway.port(), java.net.URI.create(gateway.consoleUrl()).getPort())) {
                 String output = new TlsClient(port, "-tls1_3").connectWithoutCertificate("-CAfile", ca.toString());

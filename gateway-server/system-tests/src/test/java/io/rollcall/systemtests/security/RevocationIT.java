@@ -197,7 +197,7 @@ class RevocationIT {
             TenantFiles.write(files.crl, crl);
             gateway.sendSighup();
 
-            await().until(() -> revoked.state() == SessionState.REMOVED);
+            await().until(() -> revoked.state() == SessionState.EVICTED);
             Instant seen = second.nodes().find(2).orElseThrow().lastSeen().plusMillis(50);
             await().until(() -> second.nodes().find(2).orElseThrow().lastSeen().isAfter(seen));
             assertThat(renewed.state().isTerminal()).isFalse();

@@ -179,10 +179,10 @@ class RunCommandIT {
         member(1).assertExits(1, "unexpected file " + misplaced);
         Files.move(misplaced, home(1).resolve("volume/data/ibdata1"));
         member(1).assertExits(1, "holds data of unknown origin");
-        assertThat(operator.stats().bootstrapped()).isFalse();
+        assertThat(operator.stats().bootstrapInitiated()).isFalse();
 
         member(1, "--adopt").awaitLog("in the role restart");
-        assertThat(operator.stats().bootstrapped()).isTrue();
+        assertThat(operator.stats().bootstrapInitiated()).isTrue();
     }
 
     @Test
@@ -308,7 +308,7 @@ class RunCommandIT {
         await().until(() -> operator.nodes().nodes().isEmpty());
         setCheck(1, "head -c 1000000 /dev/zero");
         awaitListed(1, node -> true);
-        assertThat(operator.stats().bootstrapped()).isFalse();
+        assertThat(operator.stats().bootstrapInitiated()).isFalse();
 
         service.server().orElseThrow().destroy();
         service.assertExits(7, "the server exited with status 143");
@@ -324,9 +324,9 @@ class RunCommandIT {
         Run two = member(2).awaitReady();
         await().until(() -> operator.leader().term() == 4);
 
-        operator.remove(2);
+        operator.evict(2);
         two.assertExits(1, "evicted or revoked");
-        operator.resetBootstrap("a test", true);
+        operator.resetBootstrap("a test", true, operator.stats().revision().epoch());
         one.assertExits(1, "the namespace was reset");
         assertThat(List.of(one.server(), two.server())).allMatch(Optional::isEmpty);
 

@@ -1,6 +1,5 @@
 package io.rollcall.client.internal.concurrent;
 
-import io.rollcall.client.WatchListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,11 +8,6 @@ public final class Callbacks {
     private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
 
     private Callbacks() {}
-
-    /** Calls a {@link WatchListener}, whose exceptions must not be mistaken for failures of the stream. */
-    public static void notifyWatch(Runnable callback) {
-        run("A watch listener", callback);
-    }
 
     /**
      * Runs the callback and logs anything that it throws. This includes errors, such as a failed assertion, and checked

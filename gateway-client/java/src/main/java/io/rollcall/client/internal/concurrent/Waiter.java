@@ -1,6 +1,5 @@
 package io.rollcall.client.internal.concurrent;
 
-import io.rollcall.client.ClusterMember;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -10,20 +9,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a {@link ClusterMember}'s callers wait for a result, and logs regularly what they are waiting for. No lock is
+ * Lets a member's or a watch's callers wait for a result, and logs regularly what they are waiting for. No lock is
  * held while a result is computed, so {@link #wakeUp} never delays a heartbeat. Thread-safe.
  */
 public final class Waiter {
-    private static final Logger log = LoggerFactory.getLogger(ClusterMember.class);
+    private static final Logger log = LoggerFactory.getLogger(Waiter.class);
     private static final Duration FIRST_LOG = Duration.ofSeconds(10);
 
-    private final int nodeId;
+    private final String subject;
 
     /** The number of calls to {@link #wakeUp}. Guarded by {@code this}. */
     private long wakeUps;
 
-    public Waiter(int nodeId) {
-        this.nodeId = nodeId;
+    /** @param subject names who waits, such as "node 7" */
+    public Waiter(String subject) {
+        this.subject = subject;
     }
 
     /** Makes waiting threads compute their result again. */
@@ -49,10 +49,13 @@ public final class Waiter {
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
             if (waited.compareTo(timeout) >= 0) {
-                throw new TimeoutException("node " + nodeId + " is still waiting for " + missing.get());
+                throw new TimeoutException(subject + " is still waiting for " + missing.get());
             }
             if (waited.compareTo(nextLog) >= 0) {
-                log.info("Node {} is waiting for {}", nodeId, missing.get());
+                log.info(
+                        "{} is waiting for {}",
+                        Character.toUpperCase(subject.charAt(0)) + subject.substring(1),
+                        missing.get());
                 nextLog = waited.multipliedBy(2);
             }
             awaitWakeUp(seen, (timeout.compareTo(nextLog) < 0 ? timeout : nextLog).minus(waited));

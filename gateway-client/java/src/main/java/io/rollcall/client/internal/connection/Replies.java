@@ -3,6 +3,7 @@ package io.rollcall.client.internal.connection;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.rollcall.client.Health;
+import io.rollcall.client.LeaderConflict;
 import io.rollcall.client.LeaderReport;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
@@ -16,7 +17,6 @@ import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.HealthCheckResponse;
 import io.rollcall.v1.HeartbeatResponse;
-import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.UpdateLeaderResponse;
@@ -54,6 +54,7 @@ public final class Replies {
                 instant(info.getLastSeen()),
                 instant(info.getJoinTimestamp()),
                 info.getIncarnation(),
+                info.getRevision(),
                 info.getEpoch(),
                 info.getJoining(),
                 info.getUnready(),
@@ -87,8 +88,8 @@ public final class Replies {
                 GatewayState.ageOf(reply));
     }
 
-    public static Leadership.Conflict conflict(LeaderConflict conflict) {
-        return new Leadership.Conflict(
+    public static LeaderConflict conflict(io.rollcall.v1.LeaderConflict conflict) {
+        return new LeaderConflict(
                 conflict.getTerm(), conflict.getLeaderId(), conflict.getClaimantId(), conflict.getReportedBy());
     }
 

@@ -43,7 +43,7 @@ public final class RetryingCalls {
 
     private final ChannelPool pool;
     private final CallLimits limits;
-    private final CopyOnWriteArrayList<Consumer<Revision>> observers = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<ReplyObserver> observers = new CopyOnWriteArrayList<>();
     private final ReadPosition position = new ReadPosition();
 
     /** A reply, and the channel on which it arrived. */
@@ -54,15 +54,11 @@ public final class RetryingCalls {
         this.limits = limits;
     }
 
-    /**
-     * Registers an observer that receives the revision of each reply. The observer runs on the thread that made the
-     * call.
-     */
-    public void addObserver(Consumer<Revision> observer) {
+    public void addObserver(ReplyObserver observer) {
         observers.add(observer);
     }
 
-    public void removeObserver(Consumer<Revision> observer) {
+    public void removeObserver(ReplyObserver observer) {
         observers.remove(observer);
     }
 
@@ -167,7 +163,7 @@ public final class RetryingCalls {
     }
 
     /** Returns the highest revision that the client has seen. */
-    ReadPosition position() {
+    public ReadPosition position() {
         return position;
     }
 
@@ -222,7 +218,7 @@ public final class RetryingCalls {
                     revision.registryId(),
                     previous);
         }
-        observers.forEach(observer -> observer.accept(revision));
+        observers.forEach(observer -> observer.onReply(revision, reply));
     }
 
     /** Records that the gateway responded, without notifying the revision observers. */

@@ -4,7 +4,6 @@ import static io.rollcall.client.internal.enrollment.EnrollmentFailures.permanen
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
-import io.rollcall.client.EnrollmentOptions;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.SystemScheduler;

@@ -95,7 +95,7 @@ public record EnrollmentDirectory(Path path) {
         try {
             Path issued = path.resolve(Files.readSymbolicLink(path.resolve(CURRENT)));
             JsonFields json = JsonFields.parse(CredentialFile.read(issued.resolve(STATE)));
-            NodeCredentials files = new NodeCredentials(
+            NodeCredentials files = NodeCredentials.of(
                     issued.resolve(CERTIFICATE), path.resolve(KEY), issued.resolve(GATEWAY_CA), issued.resolve(TOKEN));
             X509Certificate certificate =
                     CredentialFile.certificates(files.certificate()).get(0);

@@ -10,7 +10,6 @@ import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import io.rollcall.client.CredentialsException;
-import io.rollcall.client.EnrollmentOptions;
 import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.join.JoinToken;
 import io.rollcall.join.MachineName;

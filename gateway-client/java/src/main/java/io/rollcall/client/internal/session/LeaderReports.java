@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 public final class LeaderReports {
     private LeaderReports() {}
 
-    public static UpdateLeaderRequest request(int leaderId, long incarnation, OptionalLong term) {
+    static UpdateLeaderRequest request(int leaderId, long incarnation, OptionalLong term) {
         UpdateLeaderRequest.Builder request =
                 UpdateLeaderRequest.newBuilder().setLeaderId(leaderId).setIncarnation(incarnation);
         term.ifPresent(request::setTerm);

@@ -68,8 +68,8 @@ public final class MemberReports {
     private record Leader(int id, OptionalLong term, boolean isWithdrawn) {
         /** Returns whether an operator (L1) or a delayed request of this node has undone the report. */
         boolean isUndoneIn(ClusterView view, int self) {
-            OptionalInt recorded = view.leader().nodeId();
-            long recordedTerm = view.leader().term();
+            OptionalInt recorded = view.leaderId();
+            long recordedTerm = view.term();
             if (isWithdrawn) {
                 return recorded.equals(OptionalInt.of(self)) && recordedTerm <= term.orElse(0);
             }

@@ -1,7 +1,9 @@
 package io.rollcall.client.internal.session;
 
 import io.grpc.Status;
+import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.Registration;
 import io.rollcall.client.Revision;
@@ -26,7 +28,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,13 +44,13 @@ import org.slf4j.LoggerFactory;
  *   REJOINING  → REGISTERED   the node registers again, with a new session id (incarnation)
  *   REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch; the loop stops
  *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
- *   REGISTERED → REMOVED      a heartbeat returns not_found with the reason REMOVED; the loop stops
- *   (any)      → REMOVED      the gateway refuses the node's current certificate as revoked; the loop stops
+ *   REGISTERED → EVICTED      a heartbeat returns not_found with the reason REMOVED; the loop stops
+ *   (any)      → EVICTED      the gateway refuses the node's current certificate as revoked; the loop stops
  * </pre>
  *
  * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
- * makes one call to the gateway and schedules the next step. {@code join} and {@code step} write the volatile fields,
- * which any thread may read. {@link #close} and {@link #setMemberOfEpoch} may be called from any thread.
+ * sends a heartbeat or a registration, and schedules the next step. Updates are sent by these steps too, because the
+ * gateway could take a concurrent registration for a replacement. The other methods may be called from any thread.
  */
 public final class SessionLoop {
 
@@ -62,22 +63,13 @@ public final class SessionLoop {
     private final RetryingCalls calls;
     private final int nodeId;
     private final boolean isLeaderEligible;
-    private volatile NodeDescription description;
-    /** The details that the gateway last accepted. They lag behind after an update has failed transiently. */
-    private volatile NodeDescription acceptedDescription;
-
+    private final DescriptionUpdates updates;
     private final SessionNotifier notifier;
     private final HeartbeatSender heartbeats;
     private final SessionScheduler scheduler;
     private final RandomGenerator random;
     private final Backoff backoff;
     private final LongBackoff longBackoff;
-
-    /**
-     * Serializes this session's calls to the gateway. If two registrations with different session ids (incarnations)
-     * ran concurrently, the gateway could treat one as replacing the other, which would end the session.
-     */
-    private final ReentrantLock callLock = new ReentrantLock();
 
     private volatile SessionState state = SessionState.REJOINING;
     private volatile @Nullable Registration registration;
@@ -114,8 +106,7 @@ public final class SessionLoop {
         this.calls = calls;
         this.nodeId = nodeId;
         this.isLeaderEligible = description.leaderEligible();
-        this.description = description;
-        this.acceptedDescription = description;
+        this.updates = new DescriptionUpdates(description, scheduler::nanoTime, random);
         this.notifier = new SessionNotifier(nodeId, listener);
         this.heartbeats = new HeartbeatSender(calls, random, this::onStreamBroken);
         this.scheduler = scheduler;
@@ -146,7 +137,8 @@ public final class SessionLoop {
             try {
                 // Allow at least MIN_DEADLINE even if the timeout has almost elapsed, so that the last attempt reports
                 // the real error instead of just timing out.
-                onRegistered(attemptRegistration(remaining.compareTo(MIN_DEADLINE) > 0 ? remaining : MIN_DEADLINE));
+                Duration limit = remaining.compareTo(MIN_DEADLINE) > 0 ? remaining : MIN_DEADLINE;
+                onRegistered(attemptRegistration(limit, updates.latest()));
                 return;
             } catch (GatewayException e) {
                 Duration pause = backoff.next(e, MAX_JOIN_BACKOFF);
@@ -176,7 +168,6 @@ public final class SessionLoop {
         // Record the state of the credential files before the attempt. If the attempt fails, the listener may fix the
         // files from its callback. longBackoff retries early only if the files differ from this recorded state.
         List<String> stamps = calls.credentialStamps();
-        callLock.lock();
         try {
             notifier.warnIfExpiring(calls.credentials());
             if (state == SessionState.REGISTERED) {
@@ -189,11 +180,9 @@ public final class SessionLoop {
                 endWithEpoch();
             } else if (isRevoked(e, stamps)) {
                 log.error("Node {} was revoked: {}", nodeId, e.getMessage());
-                end(SessionState.REMOVED);
+                end(SessionState.EVICTED);
             } else if (!state.isTerminal()) {
-                if (state == SessionState.REGISTERED) {
-                    notifier.heartbeatLost(e);
-                }
+
                 notifier.recordFailure(e);
                 applyRetryDelay(e);
                 if (Failures.needsIntervention(e)) {
@@ -209,8 +198,6 @@ public final class SessionLoop {
                 log.error("Unexpected error in the session of node {}; the session continues", nodeId, e);
                 scheduleStep(interval());
             }
-        } finally {
-            callLock.unlock();
         }
     }
 
@@ -292,7 +279,56 @@ public final class SessionLoop {
             registerAgain();
         } else {
             awaitsFirstHeartbeat = false;
+            if (updates.dueIn().filter(Duration::isZero).isPresent()) {
+                sendUpdate();
+            }
             scheduleHeartbeat();
+        }
+    }
+
+    /** Replaces the node's description in the background. */
+    public void update(NodeDescription description) {
+        if (state.isTerminal()) {
+            throw new IllegalStateException("the session of node " + nodeId + " has ended with state " + state);
+        }
+        if (updates.set(description) && outage().isEmpty()) { // An update must not shorten the backoff of an outage.
+            sendHeartbeatSoon();
+        }
+    }
+
+    /** Sends the description again if a restore or a delayed request has undone it. */
+    public void onView(ClusterView view) {
+        onRevision(view.revision());
+        Registration latest = registration;
+        Node entry = view.find(nodeId).orElse(null);
+        if (latest == null || entry == null || entry.incarnation() != latest.incarnation()) {
+            return;
+        }
+        boolean isBehind = view.revision().branch() == latest.revision().branch()
+                && view.revision().number() < latest.revision().number();
+        if (!isBehind && updates.onListed(entry)) {
+            sendHeartbeatSoon();
+        }
+    }
+
+    /** An update runs between two heartbeats, which detect an outage or the end of the session. */
+    private void sendUpdate() {
+        // The gateway ignores a broken stream unless it carried the latest renewal, which an update is too.
+        isHeartbeatDue = true;
+        try {
+            Registration updated = sendRegistration(deadline(), updates.latest());
+            if (updated.epoch() == current().epoch()
+                    && updated.revision()
+                            .registryId()
+                            .equals(current().revision().registryId())) {
+                registration = updated;
+            } else if (updated.bootstrap() || !hasEpochEnded(updated.revision())) {
+                // The update has become a new registration. The next step repeats it and notifies the listener, because
+                // a new session would lose the grant.
+                transitionTo(SessionState.REJOINING);
+            }
+        } catch (GatewayException e) {
+            log.debug("The update of node {} failed: {}", nodeId, e.getMessage());
         }
     }
 
@@ -310,7 +346,7 @@ public final class SessionLoop {
     private void handleNotFound(HeartbeatResponse reply) {
         switch (reply.getEnded()) {
             case SESSION_END_REPLACED -> end(SessionState.REPLACED);
-            case SESSION_END_REMOVED -> end(SessionState.REMOVED);
+            case SESSION_END_REMOVED -> end(SessionState.EVICTED);
             // RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
             case SESSION_END_RESET -> {
                 if (memberOfEpoch != 0) {
@@ -319,7 +355,10 @@ public final class SessionLoop {
                     registerAgain();
                 }
             }
-            default -> registerAgain();
+            default -> {
+                notifier.leaseLost();
+                registerAgain();
+            }
         }
     }
 
@@ -336,30 +375,27 @@ public final class SessionLoop {
         }
     }
 
-    /** Registers again. Discards the details of an update that the gateway had not received and now refuses. */
+    /** Registers again. If the gateway refuses a pending update, the node must not stay unlisted for it. */
     private void rejoin() {
-        Registration renewed;
+        NodeDescription attempted = updates.latest();
         try {
-            renewed = attemptRegistration(deadline());
+            onRegistered(attemptRegistration(deadline(), attempted));
         } catch (GatewayException e) {
-            if (!Failures.refusesDescription(e) || description.equals(acceptedDescription)) {
+            if (!Failures.refusesDescription(e) || attempted.equals(updates.accepted())) {
                 throw e;
             }
-            log.warn("The update of node {} was refused; using the previous details: {}", nodeId, e.getMessage());
-            description = acceptedDescription;
-            renewed = attemptRegistration(deadline());
+            onRegistered(attemptRegistration(deadline(), updates.accepted()));
         }
-        onRegistered(renewed);
     }
 
-    private Registration attemptRegistration(Duration timeout) {
+    private Registration attemptRegistration(Duration timeout, NodeDescription details) {
         try {
-            return sendRegistration(timeout);
+            return sendRegistration(timeout, details);
         } catch (GatewayException e) {
             if (Failures.hasCode(e, Status.Code.FAILED_PRECONDITION)
                     && !e.hasReason("EPOCH_ENDED")
                     && !e.hasReason("EPOCH_UNKNOWN")) {
-                return resolveInDoubt(e, timeout);
+                return resolveInDoubt(e, timeout, details);
             }
             throw e;
         }
@@ -374,11 +410,18 @@ public final class SessionLoop {
         end(SessionState.EPOCH_ENDED);
     }
 
-    private Registration sendRegistration(Duration timeout) {
-        RegisterNodeRequest request = registrationRequest();
-        RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
-        acceptedDescription = description;
-        return Replies.registration(request.getIncarnation(), reply);
+    private Registration sendRegistration(Duration timeout, NodeDescription details) {
+        RegisterNodeRequest request = registrationRequest(details);
+        try {
+            RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
+            updates.onAccepted(details);
+            return Replies.registration(request.getIncarnation(), reply);
+        } catch (GatewayException e) {
+            if (updates.onFailure(details, e, interval())) {
+                notifier.updateRefused(e);
+            }
+            throw e;
+        }
     }
 
     /**
@@ -389,7 +432,7 @@ public final class SessionLoop {
      * loop stops, because registering again would evict the newer process or undo the removal. If the session ended for
      * any other reason, the node registers with a new incarnation.
      */
-    private Registration resolveInDoubt(GatewayException refusal, Duration timeout) {
+    private Registration resolveInDoubt(GatewayException refusal, Duration timeout, NodeDescription details) {
         HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
         SessionEnd cause = reply.getEnded();
         if (cause == SessionEnd.SESSION_END_REPLACED
@@ -399,11 +442,10 @@ public final class SessionLoop {
             throw refusal;
         }
         beginSession();
-        return sendRegistration(timeout);
+        return sendRegistration(timeout, details);
     }
 
-    private RegisterNodeRequest registrationRequest() {
-        NodeDescription details = description;
+    private RegisterNodeRequest registrationRequest(NodeDescription details) {
         boolean joining = isJoining;
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(nodeId)
@@ -419,50 +461,6 @@ public final class SessionLoop {
                 .setHasDisk(hasDisk)
                 .setClientVersion(Version.current())
                 .build();
-    }
-
-    /**
-     * Replaces the node's address, capabilities and metadata within the current session. If the call fails transiently,
-     * the next registration sends the new values. If the call or the values are refused, the old values are kept. May
-     * be called from any thread.
-     */
-    public Registration update(NodeDescription changed) {
-        callLock.lock();
-        try {
-            if (state.isTerminal()) {
-                throw new IllegalStateException("the session of node " + nodeId + " has ended with state " + state);
-            }
-            NodeDescription before = description;
-            description = changed;
-            try {
-                return sendUpdate();
-            } catch (GatewayException e) {
-                description = e.isTransient() && !Failures.refusesDescription(e) ? changed : before;
-                if (e.hasReason("EPOCH_ENDED")) {
-                    scheduleStep(Duration.ZERO); // The heartbeat notices the new epoch, and ends the session.
-                }
-                throw e;
-            }
-        } finally {
-            callLock.unlock();
-        }
-    }
-
-    private Registration sendUpdate() {
-        Registration updated = sendRegistration(calls.deadline());
-        if (hasEpochEnded(updated.revision())) {
-            // The gateway counts the update as a registration in the new epoch. If that registration has received the
-            // grant, the next step repeats it, because a new session would lose the grant. Otherwise, the next step
-            // sends a heartbeat, whose response triggers a new registration.
-            if (updated.bootstrap()) {
-                transitionTo(SessionState.REJOINING);
-            }
-            scheduleStep(Duration.ZERO);
-        } else {
-            registration = updated;
-            sendHeartbeatSoon(); // The gateway ignores a broken stream unless it carried the latest renewal.
-        }
-        return updated;
     }
 
     private HeartbeatRequest heartbeatRequest() {
@@ -493,7 +491,8 @@ public final class SessionLoop {
     private synchronized void scheduleHeartbeat() {
         Revision seen = lastSeen;
         lastSeen = null;
-        scheduleStep(isHeartbeatDue || (seen != null && hasEpochEnded(seen)) ? Duration.ZERO : jittered(interval()));
+        Duration delay = isHeartbeatDue || (seen != null && hasEpochEnded(seen)) ? Duration.ZERO : jittered(interval());
+        scheduleStep(updates.dueIn().filter(due -> due.compareTo(delay) < 0).orElse(delay));
     }
 
     private void end(SessionState finalState) {

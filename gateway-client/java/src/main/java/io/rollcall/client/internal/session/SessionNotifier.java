@@ -56,8 +56,14 @@ final class SessionNotifier {
         invokeListener(() -> listener.registered(registration));
     }
 
-    void heartbeatLost(GatewayException cause) {
-        invokeListener(() -> listener.heartbeatLost(cause));
+    void leaseLost() {
+        log.warn("Node {} has lost its lease", nodeId);
+        invokeListener(listener::leaseLost);
+    }
+
+    void updateRefused(GatewayException cause) {
+        log.warn("The update of node {} was refused; keeping the previous details: {}", nodeId, cause.getMessage());
+        invokeListener(() -> listener.updateRefused(cause));
     }
 
     /** Warns about credentials that will expire soon, once per credential. */
@@ -121,7 +127,7 @@ final class SessionNotifier {
                 switch (finalState) {
                     case REPLACED -> listener::replaced;
                     case EPOCH_ENDED -> listener::epochEnded;
-                    default -> listener::removed;
+                    default -> listener::evicted;
                 });
     }
 

@@ -41,7 +41,7 @@ public final class StartFinder {
     /** Returns whether the view proves that the registration's session or epoch has ended. */
     public static boolean isOutdated(Registration registration, ClusterView view) {
         return includes(view, registration)
-                && (view.bootstrap().epoch() != registration.epoch()
+                && (view.epoch() != registration.epoch()
                         || view.find(registration.nodeId())
                                 .filter(self -> self.incarnation() == registration.incarnation())
                                 .isEmpty());
@@ -56,9 +56,9 @@ public final class StartFinder {
                         .isEmpty()) {
             return false;
         }
-        return view.bootstrap().confirmed()
+        return view.bootstrapConfirmed()
                 ? view.readyMembers().isEmpty()
-                : view.find(view.bootstrap().nodeId().orElse(-1))
+                : view.find(view.bootstrapNodeId().orElse(-1))
                         .filter(holder -> holder.status() == NodeStatus.SUSPECTED)
                         .isPresent();
     }
@@ -76,10 +76,10 @@ public final class StartFinder {
 
     /** Completes the sentence "The node is waiting for". */
     public static String describeWait(ClusterView view) {
-        if (!view.bootstrap().confirmed()) {
-            OptionalInt holder = view.bootstrap().nodeId();
+        if (!view.bootstrapConfirmed()) {
+            OptionalInt holder = view.bootstrapNodeId();
             return (holder.isPresent() ? "node " + holder.getAsInt() : "a node") + " to bootstrap the cluster";
         }
-        return "a ready member of epoch " + view.bootstrap().epoch();
+        return "a ready member of epoch " + view.epoch();
     }
 }

@@ -1,19 +1,19 @@
 package io.rollcall.client.internal.watch;
 
-import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
-import io.rollcall.client.WatchListener;
-import io.rollcall.client.internal.concurrent.Callbacks;
 import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.v1.BootstrapState;
+import io.rollcall.v1.LeaderState;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
 import io.rollcall.v1.WatchSnapshot;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +37,9 @@ public final class ViewAssembler {
     }
 
     private volatile @Nullable ClusterView view;
+
+    private LeaderState leader = LeaderState.getDefaultInstance();
+    private BootstrapState bootstrap = BootstrapState.getDefaultInstance();
     /**
      * A snapshot may arrive in several parts. This map collects the nodes received so far, and is null if no snapshot
      * is in progress.
@@ -72,25 +75,26 @@ public final class ViewAssembler {
     }
 
     /**
-     * Applies a message and notifies the listener of the changes.
+     * Applies a message to the view.
      *
-     * @throws GapException if an earlier message is missing, in which case the view is unchanged
+     * @throws GapException if an earlier message is missing, in which case the view is unchanged, and the next stream
+     *     must begin with a snapshot
      */
-    public void apply(WatchNodesResponse message, WatchListener listener) {
+    public void apply(WatchNodesResponse message) {
         Revision revision = Replies.revision(message);
         switch (message.getEventCase()) {
             case RESYNC -> {
                 awaitsSnapshot = true;
                 parts = null;
             }
-            case SNAPSHOT -> applySnapshotPart(message.getSnapshot(), revision, listener);
-            case CHANGES -> applyChanges(message.getChanges().getChangesList(), revision, listener);
+            case SNAPSHOT -> applySnapshotPart(message.getSnapshot(), revision);
+            case CHANGES -> applyChanges(message.getChanges().getChangesList(), revision);
             case PROGRESS -> checkProgress(revision);
             case EVENT_NOT_SET -> throw new GapException("received an unknown kind of message");
         }
     }
 
-    private void applySnapshotPart(WatchSnapshot part, Revision revision, WatchListener listener) {
+    private void applySnapshotPart(WatchSnapshot part, Revision revision) {
         if (!awaitsSnapshot) {
             throw new GapException("received an unexpected snapshot with no resync message before it");
         }
@@ -109,24 +113,15 @@ public final class ViewAssembler {
         if (part.getComplete()) {
             parts = null;
             awaitsSnapshot = false;
-            ClusterView before = view;
-            ClusterView snapshot = new ClusterView(
-                    nodes,
-                    ClusterChange.Leader.of(part.getLeader()),
-                    ClusterChange.BootstrapState.of(part.getBootstrap()),
-                    revision);
-            view = snapshot;
-            Callbacks.notifyWatch(() -> listener.snapshot(snapshot));
-            ViewDifference.notifyListener(before, snapshot, listener);
+            leader = part.getLeader();
+            bootstrap = part.getBootstrap();
+            publish(nodes, revision);
         }
     }
 
-    private void applyChanges(List<WatchChange> messages, Revision revision, WatchListener listener) {
+    private void applyChanges(List<WatchChange> messages, Revision revision) {
         ClusterView before = requireView();
         SortedMap<Integer, Node> nodes = new TreeMap<>(before.allNodes());
-        ClusterChange.Leader leader = before.leader();
-        ClusterChange.BootstrapState bootstrap = before.bootstrap();
-        List<ClusterChange> changes = new ArrayList<>(messages.size());
         long last = before.revision().number();
         for (WatchChange message : messages) {
             if (message.getRevision() != ++last) {
@@ -134,23 +129,10 @@ public final class ViewAssembler {
                         "received a change at revision " + message.getRevision() + " (expected: " + last + ")");
             }
             switch (message.getChangeCase()) {
-                case NODE -> {
-                    Node node = Replies.node(message.getNode());
-                    nodes.put(node.id(), node);
-                    changes.add(new ClusterChange.NodeChanged(last, node));
-                }
-                case REMOVED_NODE_ID -> {
-                    nodes.remove(message.getRemovedNodeId());
-                    changes.add(new ClusterChange.NodeRemoved(last, message.getRemovedNodeId()));
-                }
-                case LEADER -> {
-                    leader = ClusterChange.Leader.of(message.getLeader());
-                    changes.add(new ClusterChange.LeaderChanged(last, leader));
-                }
-                case BOOTSTRAP -> {
-                    bootstrap = ClusterChange.BootstrapState.of(message.getBootstrap());
-                    changes.add(new ClusterChange.BootstrapChanged(last, bootstrap));
-                }
+                case NODE -> nodes.put(message.getNode().getNodeId(), Replies.node(message.getNode()));
+                case REMOVED_NODE_ID -> nodes.remove(message.getRemovedNodeId());
+                case LEADER -> leader = message.getLeader();
+                case BOOTSTRAP -> bootstrap = message.getBootstrap();
                 case CHANGE_NOT_SET -> {} // A newer gateway's other kinds of changes only advance the revision.
             }
         }
@@ -160,12 +142,19 @@ public final class ViewAssembler {
             throw new GapException("the last change in a response has revision " + last
                     + ", but the response itself reports revision " + revision);
         }
-        ClusterView after = new ClusterView(nodes, leader, bootstrap, revision);
-        view = after;
-        if (!changes.isEmpty()) {
-            Callbacks.notifyWatch(() -> listener.changed(List.copyOf(changes), after));
-        }
-        ViewDifference.notifyListener(before, after, listener);
+        publish(nodes, revision);
+    }
+
+    private void publish(SortedMap<Integer, Node> nodes, Revision revision) {
+        view = new ClusterView(
+                nodes,
+                leader.hasLeaderId() ? OptionalInt.of(leader.getLeaderId()) : OptionalInt.empty(),
+                leader.getTerm(),
+                leader.hasConflict() ? Optional.of(Replies.conflict(leader.getConflict())) : Optional.empty(),
+                bootstrap.getEpoch(),
+                bootstrap.hasBootstrapNodeId() ? OptionalInt.of(bootstrap.getBootstrapNodeId()) : OptionalInt.empty(),
+                bootstrap.getConfirmed(),
+                revision);
     }
 
     private void checkProgress(Revision revision) {

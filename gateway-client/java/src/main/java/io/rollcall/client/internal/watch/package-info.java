@@ -1,5 +1,6 @@
 /**
- * Keeps a view of a namespace current. {@code ViewAssembler} builds the views from the messages of a watch stream.
+ * Keeps a view of a namespace current. {@code WatchLoop} reads the stream and calls the listeners, and {@code
+ * ViewAssembler} builds the views from its messages.
  */
 @NullMarked
 package io.rollcall.client.internal.watch;

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.text.FieldRules;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -22,13 +23,9 @@ import java.util.regex.Pattern;
  * malicious.
  */
 final class NodeFields {
-    static final int MAX_CAPABILITIES = 64;
-    static final int MAX_METADATA_ENTRIES = 64;
-    static final int MAX_METADATA_BYTES = 16 << 10;
-    static final int MAX_NAME_LENGTH = 128;
-    static final int MAX_METADATA_VALUE_LENGTH = 1024;
     static final int MAX_REASON_LENGTH = 512;
     static final int MAX_PAGE_SIZE = 10_000;
+    private static final FieldRules RULES = new FieldRules(NodeFields::invalid);
     private static final int MAX_PORT = 65535;
     private static final Pattern VERSION = Pattern.compile("[A-Za-z0-9.+_-]*");
 
@@ -53,20 +50,12 @@ final class NodeFields {
         if (port < 1 || port > MAX_PORT) {
             throw invalid("port: " + port + " (expected: 1 to " + MAX_PORT + ")");
         }
-        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
-        capabilities.forEach(capability -> checkText("capabilities", capability, 1, MAX_NAME_LENGTH));
-        atMost("metadata", metadata.size(), MAX_METADATA_ENTRIES, "entries");
-        for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            checkText("metadata keys", entry.getKey(), 1, MAX_NAME_LENGTH);
-            checkText("metadata values", entry.getValue(), 0, MAX_METADATA_VALUE_LENGTH);
-        }
-        atMost("client_version", version.length(), NodeDetails.MAX_VERSION_LENGTH, "characters");
+        RULES.checkDetails(capabilities, metadata);
+        RULES.atMost("client_version", version.length(), NodeDetails.MAX_VERSION_LENGTH, "characters");
         if (!VERSION.matcher(version).matches()) {
             throw invalid("client_version: invalid character (expected: ASCII letters, digits or any of .+-_)");
         }
-        NodeDetails details = new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version);
-        atMost("metadata", details.metadataBytes(), MAX_METADATA_BYTES, "bytes in total");
-        return details;
+        return new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version);
     }
 
     private static String host(String ipAddress) {
@@ -85,7 +74,7 @@ final class NodeFields {
                     .orElseThrow(() ->
                             invalid("statuses: unknown status (expected: any of " + NodeStatus.wireNames() + ")")));
         }
-        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
+        RULES.atMost("capabilities", capabilities.size(), FieldRules.MAX_CAPABILITIES, "entries");
         return new NodeQuery(statuses, new HashSet<>(capabilities), exceptId);
     }
 
@@ -102,7 +91,7 @@ final class NodeFields {
 
     /** Validates the reason that an operator gives for resetting a namespace's bootstrap state. */
     static String reason(String text) {
-        checkText("reason", text, 1, MAX_REASON_LENGTH);
+        RULES.checkText("reason", text, 1, MAX_REASON_LENGTH);
         return text;
     }
 
@@ -123,40 +112,6 @@ final class NodeFields {
             throw invalid(field + ": " + value + " (expected: " + min + " or more)");
         }
         return value;
-    }
-
-    private static void atMost(String field, int count, int max, String unit) {
-        if (count > max) {
-            throw invalid(field + ": " + count + " " + unit + " (expected: at most " + max + ")");
-        }
-    }
-
-    private static void checkText(String field, String text, int min, int max) {
-        if (text.length() < min || text.length() > max) {
-            throw invalid(field + ": " + text.length() + " characters (expected: " + min + " to " + max + ")");
-        }
-        if (text.codePoints().anyMatch(NodeFields::isInvisible)) {
-            throw invalid(
-                    field + ": contains a non-printable character (expected: no control or formatting characters)");
-        }
-    }
-
-    /**
-     * Returns whether the code point is not printable. That covers control characters, formatting characters such as
-     * bidirectional overrides, lone surrogates, private-use and unassigned code points, and line and paragraph
-     * separators.
-     */
-    private static boolean isInvisible(int codePoint) {
-        return switch (Character.getType(codePoint)) {
-            case Character.CONTROL,
-                    Character.FORMAT,
-                    Character.SURROGATE,
-                    Character.PRIVATE_USE,
-                    Character.UNASSIGNED,
-                    Character.LINE_SEPARATOR,
-                    Character.PARAGRAPH_SEPARATOR -> true;
-            default -> false;
-        };
     }
 
     private static RefusedException invalid(String message) {

@@ -7,6 +7,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.text.FieldRules;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ class RegistryFuzzTest {
             assertThat(details).isEqualTo(new NodeDetails(details.host(), port, capabilities, metadata));
             assertThat(NodeFields.details(details.host(), port, capabilities, metadata, ""))
                     .isEqualTo(details);
-            assertThat(details.metadataBytes()).isLessThanOrEqualTo(NodeFields.MAX_METADATA_BYTES);
+            assertThat(details.metadataBytes()).isLessThanOrEqualTo(FieldRules.MAX_METADATA_BYTES);
             assertThat(port).isBetween(1, 65_535);
             assertThat(details.host()).doesNotContainAnyWhitespaces().doesNotContain("/", "<", "'", "\"", "[", "]");
             assertThat(details.toString().codePoints())

@@ -1,12 +1,11 @@
-package io.rollcall.client;
+package io.rollcall.client.internal.enrollment;
 
-import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
 import io.rollcall.join.MachineName;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The options of {@link GatewayClientBuilder#enroll(String, Path, EnrollmentOptions)}.
+ * The options of an enrollment.
  *
  * @param kubernetesToken the file with a pod's service account token, which each renewal reads again. It requires the
  *     namespace's join token for pods, which has no secret.

@@ -1,0 +1,187 @@
+package io.rollcall.client.internal.session;
+
+import com.google.protobuf.Message;
+import io.rollcall.client.LeaderReport;
+import io.rollcall.client.Registration;
+import io.rollcall.client.Revision;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.Reads;
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.connection.ReplyObserver;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.GetLeaderRequest;
+import io.rollcall.v1.GetLeaderResponse;
+import io.rollcall.v1.GetStatsResponse;
+import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.LeaderState;
+import io.rollcall.v1.RegisterNodeResponse;
+import io.rollcall.v1.UpdateLeaderResponse;
+import io.rollcall.v1.WatchChange;
+import io.rollcall.v1.WatchNodesResponse;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the leader reports of a legacy node, whose application reports only after an election. A bootstrap grant counts
+ * as a report of the node itself, which confirms the grant (B3). The gateway forgets the leader when its lease expires
+ * (L3), so this class repeats the node's report of itself in the next session, unless any reply has contradicted it.
+ *
+ * <p>Thread-safe. The state is guarded by {@code this}, which is never held during a call.
+ */
+public final class LegacyLeaderReports implements ReplyObserver {
+    private static final Logger log = LoggerFactory.getLogger(LegacyLeaderReports.class);
+    private static final long UNSENT = 0;
+
+    private final RetryingCalls calls;
+    private final SessionLoop loop;
+    private final SessionScheduler scheduler;
+    private final int nodeId;
+
+    /** Held during a report, so that a repeated report cannot overtake a newer one from the application. */
+    private final Object sending = new Object();
+
+    private @Nullable Claim claim;
+    private @Nullable Revision lastGrant;
+    private @Nullable Revision checkedAt;
+
+    /** @param incarnation the session that has sent the report, or {@link #UNSENT} */
+    private record Claim(OptionalLong term, Revision revision, long incarnation) {}
+
+    public LegacyLeaderReports(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler) {
+        this.calls = calls;
+        this.loop = loop;
+        this.scheduler = scheduler;
+        this.nodeId = loop.current().nodeId();
+    }
+
+    /** Confirms the grant of the first registration on this thread, if there is one. Never throws. */
+    public void start() {
+        calls.addObserver(this);
+        adoptGrant();
+        check();
+    }
+
+    /** Sends a report. If it has a term and is accepted, the node becomes a member of the epoch (B7). */
+    public LeaderReport report(int leaderId, OptionalLong term) {
+        synchronized (sending) {
+            adoptGrant(); // This report supersedes a grant that no heartbeat has followed yet.
+            if (leaderId != nodeId) {
+                setClaim(null);
+            }
+            long incarnation = loop.incarnation();
+            UpdateLeaderResponse reply = calls.call(
+                    GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReports.request(leaderId, incarnation, term));
+            LeaderReport report = Replies.leaderReport(reply);
+            if (report.accepted() && leaderId == nodeId) {
+                setClaim(new Claim(term, Replies.revision(reply), incarnation));
+            }
+            if (report.accepted() && term.isPresent()) {
+                loop.setMemberOfEpoch(reply.getEpoch());
+            }
+            return report;
+        }
+    }
+
+    @Override
+    public synchronized void onReply(Revision revision, Message reply) {
+        if (claim != null && contradicts(claim, revision, reply)) {
+            claim = null;
+        }
+        if (reply instanceof GetLeaderResponse) {
+            checkedAt = revision;
+        } else if (reply instanceof HeartbeatResponse heartbeat
+                && heartbeat.getStatus().equals("acknowledged")) {
+            adoptGrant();
+            // The application may never ask who leads, and a deposed leader must not return after all leases expire.
+            if (claim != null && (claim.incarnation() != loop.incarnation() || !revision.equals(checkedAt))) {
+                scheduler.schedule(Duration.ZERO, this::check);
+            }
+        }
+    }
+
+    private synchronized void adoptGrant() {
+        Registration latest = loop.current();
+        if (latest.bootstrap() && (lastGrant == null || !isSameEpoch(lastGrant, latest.revision()))) {
+            lastGrant = latest.revision();
+            claim = new Claim(OptionalLong.empty(), latest.revision(), UNSENT);
+        }
+    }
+
+    /** Reads the leader, which may end the claim, and then sends it if necessary. The next heartbeat causes a retry. */
+    private void check() {
+        try {
+            if (claim().isPresent()) {
+                GetLeaderRequest request =
+                        Reads.notBefore(calls.position().get(), GetLeaderRequest.getDefaultInstance());
+                calls.call(GatewayServiceGrpc.getGetLeaderMethod(), request);
+            }
+            synchronized (sending) {
+                claim().filter(it -> it.incarnation() != loop.incarnation()).ifPresent(it -> report(nodeId, it.term()));
+            }
+        } catch (Throwable e) { // The application's interceptors can throw anything.
+            if (!loop.state().isTerminal()) {
+                log.warn("Node {} could not confirm that it is the leader; retrying: {}", nodeId, e.toString());
+            }
+        }
+    }
+
+    private boolean contradicts(Claim own, Revision revision, Message reply) {
+        if (revision.registryId().equals(own.revision().registryId())
+                && revision.number() < own.revision().number()) {
+            return false; // The reply describes the time before the report.
+        }
+        return !isSameEpoch(own.revision(), revision)
+                || leadersIn(reply)
+                        .anyMatch(seen -> seen.getTerm() != own.term().orElse(0)
+                                || (seen.hasLeaderId() && seen.getLeaderId() != nodeId));
+    }
+
+    private static boolean isSameEpoch(Revision one, Revision other) {
+        return one.epoch() == other.epoch() && one.registryId().equals(other.registryId());
+    }
+
+    private static Stream<LeaderState> leadersIn(Message reply) {
+        if (reply instanceof GetLeaderResponse it) {
+            return leader(it.getTerm(), it.hasLeader(), it.getLeader().getNodeId());
+        } else if (reply instanceof RegisterNodeResponse it) {
+            return leader(it.getTerm(), it.hasLeader(), it.getLeader().getNodeId());
+        } else if (reply instanceof UpdateLeaderResponse it) {
+            return leader(it.getTerm(), it.hasLeaderNodeId(), it.getLeaderNodeId());
+        } else if (reply instanceof GetStatsResponse it) {
+            return leader(it.getTerm(), it.hasLeaderNodeId(), it.getLeaderNodeId());
+        } else if (reply instanceof WatchNodesResponse it) {
+            return it.getSnapshot().getComplete()
+                    ? Stream.of(it.getSnapshot().getLeader())
+                    : it.getChanges().getChangesList().stream()
+                            .filter(WatchChange::hasLeader)
+                            .map(WatchChange::getLeader)
+                            .reduce((earlier, later) -> later)
+                            .stream();
+        }
+        return Stream.empty();
+    }
+
+    private static Stream<LeaderState> leader(long term, boolean hasLeader, int id) {
+        LeaderState.Builder state = LeaderState.newBuilder().setTerm(term);
+        return Stream.of((hasLeader ? state.setLeaderId(id) : state).build());
+    }
+
+    private synchronized Optional<Claim> claim() {
+        return Optional.ofNullable(claim);
+    }
+
+    private synchronized void setClaim(@Nullable Claim next) {
+        claim = next;
+    }
+
+    public void close() {
+        calls.removeObserver(this);
+        scheduler.close();
+    }
+}

@@ -1,0 +1,57 @@
+package io.rollcall.text;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The protocol's fixed limits on the text that a node sends. The gateway enforces them, and the client checks them
+ * before it accepts an update. Messages never quote the text, which may be malicious.
+ */
+public final class FieldRules {
+    public static final int MAX_CAPABILITIES = 64;
+    public static final int MAX_METADATA_BYTES = 16 << 10;
+    private static final int MAX_METADATA_ENTRIES = 64;
+    private static final int MAX_NAME_LENGTH = 128;
+    private static final int MAX_METADATA_VALUE_LENGTH = 1024;
+
+    private final Function<String, RuntimeException> refusal;
+
+    /** @param refusal creates the exception that a failed check throws, from a message that names the field */
+    public FieldRules(Function<String, RuntimeException> refusal) {
+        this.refusal = refusal;
+    }
+
+    /** Checks the number, the lengths and the characters of a node's capabilities and metadata. */
+    public void checkDetails(List<String> capabilities, Map<String, String> metadata) {
+        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
+        capabilities.forEach(capability -> checkText("capabilities", capability, 1, MAX_NAME_LENGTH));
+        atMost("metadata", metadata.size(), MAX_METADATA_ENTRIES, "entries");
+        int bytes = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            checkText("metadata keys", entry.getKey(), 1, MAX_NAME_LENGTH);
+            checkText("metadata values", entry.getValue(), 0, MAX_METADATA_VALUE_LENGTH);
+            bytes += (entry.getKey() + entry.getValue()).getBytes(StandardCharsets.UTF_8).length;
+        }
+        atMost("metadata", bytes, MAX_METADATA_BYTES, "bytes in total");
+    }
+
+    /** Checks a count of {@code unit}, which is a plural such as "entries". */
+    public void atMost(String field, int count, int max, String unit) {
+        if (count > max) {
+            throw refusal.apply(field + ": " + count + " " + unit + " (expected: at most " + max + ")");
+        }
+    }
+
+    /** Checks that the text is printable, and has {@code min} to {@code max} UTF-16 code units. */
+    public void checkText(String field, String text, int min, int max) {
+        if (text.length() < min || text.length() > max) {
+            throw refusal.apply(field + ": " + text.length() + " characters (expected: " + min + " to " + max + ")");
+        }
+        if (!text.codePoints().allMatch(Printable::isPrintable)) {
+            throw refusal.apply(
+                    field + ": contains a non-printable character (expected: no control or formatting characters)");
+        }
+    }
+}
