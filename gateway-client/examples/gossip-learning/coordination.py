@@ -125,7 +125,7 @@ class Group:
         connected = {self._address, *(n.address for n in self._raft.otherNodes if self._raft.isNodeConnected(n))}
         if is_current:
             # A majority has stored a round of this term, so no restart can make the group reuse the term.
-            self._member.report_leader(self._member.node_id, term)
+            self._member.report_leader(self._member.node_id, term=term)
             is_finished = connected.intersection(latest.participants) <= self._rounds.finished
             if time.monotonic() - self._proposed_at < self._round_interval + (0 if is_finished else ROUND_TIMEOUT):
                 return

@@ -7,7 +7,6 @@ import random
 import signal
 import sys
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -20,8 +19,6 @@ from pysyncobj import SyncObjException
 from rollcall import CredentialsError, EpochEndedError, EpochFile, GatewayClient, GatewayError
 
 PEERS_PER_ROUND = 2
-METADATA_INTERVAL = 3.0
-"""The seconds between metadata updates. By default, the gateway allows one write per second from each node."""
 
 stopping = threading.Event()
 
@@ -51,25 +48,16 @@ class Learner:
         return learning.accuracy(average)
 
 
-def publish(member, progress):
-    """Shows the progress in the console. This runs on its own thread, because a request blocks during an outage."""
-    while not member.state.is_terminal:
-        try:
-            member.update_metadata(dict(progress))
-        except GatewayError as e:
-            logging.debug("The metadata was not updated: %s", e)
-        time.sleep(METADATA_INTERVAL)
-
-
 def run(client, options):
     address = f"{options.host}:{options.port}"
     tls = client.peer_tls()
     learner = Learner(tls, learning.training_data(client.node_id % options.parts, options.parts), options.state)
-    with client.join(options.host, options.port, [CAPABILITY], epoch_file=EpochFile(options.state)) as member:
+    with client.join(
+        options.host, options.port, capabilities=[CAPABILITY], epoch_file=EpochFile(options.state)
+    ) as member:
         group = Group(member, tls, address, options.state, options.round_interval)
         gossip.serve(tls, address, lambda: {"members": group.members, **learner.model})
-        last_number, progress = 0, {}
-        threading.Thread(target=publish, args=(member, progress), daemon=True).start()
+        last_number = 0
         with ThreadPoolExecutor(max_workers=1) as worker:
             while not member.state.is_terminal:  # An outage of the gateway does not end the session.
                 if stopping.is_set():  # PySyncObj swallows a SystemExit that is raised while it decodes a message.
@@ -82,7 +70,7 @@ def run(client, options):
                     group.poll()  # Raft must keep running while the node trains.
                 last_number, accuracy = current.number, result.result()
                 group.finish(current.number)
-                progress.update(round=str(current.number), accuracy=f"{accuracy:.1f}%")
+                member.update(metadata={"round": str(current.number), "accuracy": f"{accuracy:.1f}%"})
                 line = dict(node=member.node_id, round=current.number, leader=current.leader_id, accuracy=accuracy)
                 print(json.dumps(line) + "\n", end="", flush=True)  # One write keeps the lines of nodes apart.
         sys.exit(f"Node {member.node_id} stops, because its session has ended: {member.state.name}")

@@ -55,6 +55,7 @@ class AsyncioTest(GatewayCase):
 
         for name in aio.__all__:
             ours, blocking = getattr(aio, name), getattr(rollcall, name)
+            self.assertEqual([], [each for each in dir(blocking) if each[0] != "_" and not hasattr(ours, each)])
             for method, function in inspect.getmembers(blocking, inspect.isfunction):
                 if not method.startswith("_"):
                     self.assertEqual(parameters(function), parameters(getattr(ours, method)), method)
@@ -62,9 +63,9 @@ class AsyncioTest(GatewayCase):
     @on_event_loop
     async def test_session_keeps_its_heartbeats_while_the_event_loop_is_blocked(self):
         async with self.async_client(1) as client, client.watch() as watch:
-            waiting = await suspended(watch.wait_for(lambda view: 1 in view.nodes and view.nodes[1].metadata))
-            async with await client.register("10.0.0.1", 5000, ["raft"]) as session:
-                await session.update(metadata={"round": "1"})
+            waiting = await suspended(watch.wait_for_view(lambda view: 1 in view.nodes and view.nodes[1].metadata))
+            async with await client.register("10.0.0.1", 5000, capabilities=["raft"]) as session:
+                session.update(metadata={"round": "1"})
                 self.assertEqual({"round": "1"}, (await waiting).nodes[1].metadata)
                 self.assertIsNone((await client.leader()).leader)
                 self.assertFalse((await client.stats()).bootstrap_initiated)
@@ -72,21 +73,22 @@ class AsyncioTest(GatewayCase):
                 await_heartbeats(session._session, 2)
             self.assertEqual([], await client.nodes())
             with self.assertRaises(TimeoutError):
-                await watch.wait_for(lambda _: False, 0.01)
+                await watch.wait_for_view(lambda _: False, timeout=0.01)
 
     @on_event_loop
-    async def test_canceled_iteration_loses_no_change_and_close_ends_it(self):
+    async def test_canceled_iteration_loses_no_view_and_close_ends_it(self):
         async with self.async_client(1) as client:
             watch = client.watch()
-            self.assertEqual("snapshot", (await watch.__anext__()).kind)
-            pending = await suspended(watch.__anext__())
+            views = watch.__aiter__()
+            self.assertEqual({}, (await views.__anext__()).nodes)
+            pending = await suspended(views.__anext__())
             # The change arrives while the event loop is blocked, so the task is canceled after its wakeup.
             self.client(2, self.shared().target).register("10.0.0.2", 5000)
-            watch._watch.wait_for(lambda view: view.nodes, TIMEOUT)
+            watch._watch.wait_for_view(lambda view: view.nodes, timeout=TIMEOUT)
             await self.assert_canceled(pending)
             self.assertEqual(set(), watch._watch._wakeups._callbacks)
-            self.assertEqual(2, (await watch.__anext__()).node.id)
-            pending = await suspended(watch.__anext__())
+            self.assertEqual([2], list((await views.__anext__()).nodes))
+            pending = await suspended(views.__anext__())
         with self.assertRaises(StopAsyncIteration):
             await pending
 
@@ -96,7 +98,7 @@ class AsyncioTest(GatewayCase):
         async with self.async_client(1) as one, self.async_client(2) as two:
             first = one.join("10.0.0.1", 5000)
             void = await first.wait_for_start()
-            self.operator(self.shared()).reset_bootstrap("test", force=True)
+            self.operator(self.shared()).reset_bootstrap("test", epoch=1, force=True)
             with self.assertRaises(EpochEndedError):
                 await first.report_ready(void)
             start = await first.wait_for_start()
@@ -117,8 +119,12 @@ class AsyncioTest(GatewayCase):
                 second = two.join("10.0.0.2", 5000)
                 await self.assert_canceled(await suspended(second.start().__aenter__()))
                 self.assertIs(rollcall.SessionState.CLOSED, second.state)
+            first.update(metadata={"round": "1"})
+            await first.wait_for_view(lambda view: 1 in view.nodes and view.nodes[1].metadata)
+            async with first.watch() as watch:
+                self.assertEqual({"round": "1"}, watch.view.nodes[1].metadata)
             end = await suspended(first.wait_for_end())
-            self.operator(self.shared()).reset_bootstrap("test", force=True)
+            self.operator(self.shared()).reset_bootstrap("test", epoch=1, force=True)
             self.assertIs(rollcall.SessionState.EPOCH_ENDED, await end)
 
     @on_event_loop

@@ -8,17 +8,17 @@ from functools import partial
 
 from fake_gateway import FakeGateway
 from harness import TIMEOUT, eventually, untrusted_files
-from rollcall import ClusterStart, Credentials, EpochFile, GatewayClient, SessionListener, enroll
+from rollcall import ClusterStart, EpochFile, GatewayClient, NodeCredentials, SessionListener, WatchListener, enroll
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
 
 
 class AsyncListener(SessionListener):
-    async def removed(self):
+    async def evicted(self):
         pass
 
 
-async def async_predicate(_):
+async def async_condition(_):
     return False
 
 
@@ -52,11 +52,11 @@ class ArgumentTest(unittest.TestCase):
             ("kubernetes_token_file", True, TypeError),
             ("timeout", math.nan, ValueError),
         )
-        for call in (EpochFile, Credentials.from_directory):
+        for call in (EpochFile, NodeCredentials.from_directory):
             self.assert_refused(call, {}, ("directory", None, TypeError), ("directory", "", ValueError))
-        paths = {name: str(path) for name, path in vars(Credentials.from_directory(self.directory)).items()}
-        self.assert_refused(Credentials, paths, ("token", b"secret", TypeError, r"token: bytes \("))
-        GatewayClient("localhost:1", Credentials(**paths), timeout=Fraction(1, 2)).close()
+        paths = {name: str(path) for name, path in vars(NodeCredentials.from_directory(self.directory)).items()}
+        self.assert_refused(NodeCredentials, paths, ("token", b"secret", TypeError, r"token: bytes \("))
+        GatewayClient("localhost:1", NodeCredentials(**paths), timeout=Fraction(1, 2)).close()
 
     def test_arguments_of_calls_and_waits(self):
         with (
@@ -86,13 +86,13 @@ class ArgumentTest(unittest.TestCase):
                     *(("listener", value, TypeError) for value in (SessionListener, print, AsyncListener())),
                 )
             self.assert_refused(client.register, address, *timeouts)
-            self.assert_refused(client.remove, {}, ("node_id", "1", TypeError), ("node_id", 2**31, ValueError))
+            self.assert_refused(client.evict, {}, ("node_id", "1", TypeError), ("node_id", 2**31, ValueError))
             self.assert_refused(
                 client.reset_bootstrap,
-                {"reason": "test"},
+                {"reason": "test", "epoch": 1},
                 ("reason", None, TypeError),
                 ("force", "false", TypeError),
-                ("epoch", -1, ValueError),
+                ("epoch", 0, ValueError),
             )
             for call in (session.report_leader, member.report_leader):
                 self.assert_refused(
@@ -104,17 +104,22 @@ class ArgumentTest(unittest.TestCase):
                     ("term", 1.0, TypeError),
                 )
             self.assert_refused(session.update, {}, ("address", ("10.0.0.1",), TypeError))
-            self.assert_refused(session.close, {}, ("remove", "no", TypeError))
             legacy = GRPCGatewayClient("localhost", 1)
             for owner, name in ((session, "_heartbeat_interval"), (legacy, "heartbeat_interval")):
                 set_interval = partial(setattr, owner, name)
                 self.assertRaisesRegex(TypeError, "^heartbeat_interval", set_interval, "5")
                 self.assertRaisesRegex(ValueError, "^heartbeat_interval", set_interval, -1)
-            self.assert_refused(member.update_metadata, {}, *(("metadata", value, TypeError) for value in (None, "")))
+            self.assert_refused(member.update, {}, ("metadata", "", TypeError))
             self.assert_refused(member.wait_for_start, {}, *timeouts)
-            self.assert_refused(member.report_ready, {"start": ClusterStart(2, True, False)}, *timeouts)
+            self.assert_refused(member.report_ready, {"start": ClusterStart(2, True, False, ())}, *timeouts)
             for call in (member.has_ended, partial(member.report_ready, timeout=0)):
                 self.assert_refused(call, {}, ("start", None, TypeError))
-            predicates = [("predicate", value, TypeError) for value in (True, async_predicate)]
-            self.assert_refused(watch.wait_for, {"predicate": bool}, *timeouts, *predicates)
+            conditions = [("condition", value, TypeError) for value in (True, async_condition)]
+            for call in (watch.wait_for_view, member.wait_for_view):
+                self.assert_refused(call, {"condition": bool}, *timeouts, *conditions)
+            listeners = [
+                ("listener", value, TypeError) for value in (WatchListener, SessionListener(), async_condition)
+            ]
+            for call in (client.watch, member.watch):
+                self.assert_refused(call, {}, *listeners)
             self.assertEqual([], [sent for sent in gateway.requests if not isinstance(sent, pb.HeartbeatRequest)])

@@ -8,7 +8,6 @@ import queue
 import socket
 import ssl
 import subprocess
-import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -109,7 +108,7 @@ class EnrollmentTest(GatewayCase):
                 session._loop._step()
             return session
 
-        self.assertIs(SessionState.REMOVED, session_after(["revoke"], "1").state)
+        self.assertIs(SessionState.EVICTED, session_after(["revoke"], "1").state)
         self.assertFalse(session_after(["evict", "remove"], "2").state.is_terminal)
 
     def test_a_node_enrolls_registers_and_restarts_with_its_old_token(self):
@@ -237,25 +236,21 @@ class EnrollmentTest(GatewayCase):
     def test_a_session_and_a_watch_continue_through_renewals(self):
         token = self.token(max_uses=2)
         directories = [self.enroll(token, name) for name in ("node", "observer")]
-        relay, listener, changes = self.relay(self.gateway), RecordingListener(), queue.SimpleQueue()
+        relay, listener, views = self.relay(self.gateway), RecordingListener(), queue.SimpleQueue()
         with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._watch._log") as watch_log:
             node, observer = (self.client_of(directory, relay.target) for directory in directories)
             session = node._register_eligible("10.0.0.1", 5000, listener=listener)
             session._heartbeat_interval = 0.05
-            watch = observer.watch()
-            watcher = threading.Thread(target=lambda: [changes.put(change) for change in watch])
-            watcher.start()
-            self.addCleanup(watcher.join)
-            self.addCleanup(watch.close)
-            incarnation = changes.get(timeout=TIMEOUT).view.nodes[1].incarnation
+            observer.watch(listener=views.put)
+            incarnation = views.get(timeout=TIMEOUT).nodes[1].incarnation
             for term in range(1, 4):
                 for directory in directories:
                     renew_now(directory)
-                self.assertTrue(session.report_leader(1, term).accepted)
-                change = changes.get(timeout=TIMEOUT)
-                while change.kind == "bootstrap":
-                    change = changes.get(timeout=TIMEOUT)
-                self.assertEqual(("leader", term), (change.kind, change.view.term))
+                self.assertTrue(session.report_leader(1, term=term).accepted)
+                view = views.get(timeout=TIMEOUT)
+                while view.term == term - 1:
+                    view = views.get(timeout=TIMEOUT)
+                self.assertEqual((1, term), (view.leader_id, view.term))
                 eventually(lambda: relay.accepted == 2 + 2 * term, "both clients use the new certificate")
                 await_heartbeats(session, 2)
         eventually(lambda: relay.connections == 2, "the earlier connections have closed")

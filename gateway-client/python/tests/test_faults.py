@@ -82,7 +82,7 @@ class FaultTest(GatewayCase):
         eventually(lambda: _is_refused(connected), "the gateway has loaded the revocation list")
         self.assert_fails(PERMANENT, f"refuses {self.certificate}", "revoked")
         eventually(lambda: session._loop.send_heartbeat_soon() or session.state.is_terminal, "the session ends")
-        self.assertIs(SessionState.REMOVED, session.state)
+        self.assertIs(SessionState.EVICTED, session.state)
 
     def test_i2_alert_during_the_handshake_is_no_proof_of_a_revocation(self):
         alert = ssl.SSLError()
@@ -124,12 +124,12 @@ class FaultTest(GatewayCase):
 
     def test_removing_another_node_is_denied(self):
         with self.assertRaisesRegex(GatewayError, "PERMISSION_DENIED") as raised:
-            self.client(1, self.shared().target).remove(2)
+            self.client(1, self.shared().target).evict(2)
         self.assertTrue(raised.exception._needs_intervention)
 
     def test_invalid_argument_error_names_the_field(self):
-        with self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*ip_address") as raised:
-            self.client(1, self.shared().target).register("not a host", 5000)
+        with self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*metadata values") as raised:
+            self.client(1, self.shared().target).register("10.0.0.1", 5000, metadata={"unassigned": "\uffff"})
         self.assertTrue(raised.exception._needs_intervention)
 
     @mock.patch("rollcall._backoff._LONG_BACKOFF", 600)  # Only the changed file can trigger a retry in time.

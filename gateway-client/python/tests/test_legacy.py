@@ -57,6 +57,7 @@ class LegacyClientTest(LegacyCase):
         other = self.legacy(2).register_node(2, "10.0.0.2", 5000, [])
         ((node,), leader) = other["nodes"], other["leader"]
         self.assertEqual(NODE, set(node))
+        self.assertIs(str, type(node["status"]))
         self.assertEqual((1, "10.0.0.1", 5000), (node["node_id"], node["ip_address"], node["port"]))
         self.assertEqual((["raft"], "active", {"zone": "a"}), (node["capabilities"], node["status"], node["metadata"]))
         self.assertAlmostEqual(time.time(), node["last_seen"], delta=TIMEOUT)
@@ -253,7 +254,7 @@ class LegacyClientTest(LegacyCase):
                     self.assertEqual(0, process.wait(TIMEOUT))
 
     def test_the_command_line(self):
-        command = [sys.executable, "-m", "rollcall.legacy", "--gateway-host", "localhost", "--log-level", "INFO"]
+        command = [sys.executable, "-m", "rollcall.legacy", "--gateway-host", "localhost", "--log-level", "info"]
         command += ["--gateway-port", str(self.shared().port), "--node-id", "1", "--ip", "127.0.0.1", "--port", "5000"]
         command += ["--credentials", str(self.node(1))]
         with subprocess.Popen(interruptible(*command), stdout=subprocess.PIPE, text=True) as process:

@@ -16,7 +16,7 @@ from pathlib import Path
 from unittest import mock
 
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
-from rollcall import EpochEndedError, EpochFile, GatewayError, SessionState, aio
+from rollcall import EpochEndedError, EpochFile, GatewayError, LeaderConflict, SessionState, aio
 from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
 from rollcall._session_loop import SessionLoop
 from rollcall._start_finder import find_start
@@ -89,7 +89,7 @@ class MemberTest(GatewayCase):
     def assert_waits_for(self, member, expected):
         def message():
             with self.assertRaises(TimeoutError) as raised:
-                member.wait_for_start(0)
+                member.wait_for_start(timeout=0)
             return str(raised.exception)
 
         eventually(lambda: member.state is SessionState.REGISTERED and expected in message(), expected)
@@ -145,6 +145,8 @@ class MemberTest(GatewayCase):
     def test_b8_registered_nodes_leave_the_bootstrap_to_the_first_node_that_joins(self):
         for node_id in (1, 2):
             self.client(node_id, self.gateway.target).register("10.0.0.1", 5000).update(metadata={"zone": "a"})
+        nodes = self.operator(self.gateway).nodes
+        eventually(lambda: all(node.metadata for node in nodes()), "both updates")
         self.assertFalse(self.operator(self.gateway).stats().bootstrap_initiated)
         with self.join(3).start() as start:
             self.assertEqual((1, True), (start.epoch, start.is_bootstrap))
@@ -158,23 +160,25 @@ class MemberTest(GatewayCase):
             self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
         self.assert_waits_for(self.join(3), "a ready member")
 
-    def test_metadata_update_keeps_the_member_ready_and_is_transient_before_the_registration(self):
+    def test_metadata_update_keeps_the_member_ready_and_works_before_the_registration(self):
         relay = self.relay(self.gateway)
         relay.cut()
         member = self.join(1, relay.target, metadata={"old": "1"})
-        with self.assertRaisesRegex(GatewayError, "has not registered yet") as raised:
-            member.update_metadata({"round": "0"})
-        self.assertTrue(raised.exception.is_transient)
+        member.update(metadata={"round": "0"})
+        eventually(lambda: member.disconnected_since, "the outage is noticed")
 
         relay.restore()
         member.report_ready(member.wait_for_start())
-        member.update_metadata({"round": "7"})
+        member.wait_for_view(lambda view: view.nodes and view.nodes[1].metadata == {"round": "0"}, timeout=TIMEOUT)
+        member.update(metadata={"round": "7"})
+        member.wait_for_view(lambda view: view.nodes[1].metadata == {"round": "7"}, timeout=TIMEOUT)
         nodes = self.operator(self.gateway).nodes()
         self.assertEqual([({"round": "7"}, False)], [(node.metadata, node.joining) for node in nodes])
 
     def test_b3_b8_nodes_join_only_through_ready_leader_eligible_members(self):
         service = self.client(0, self.gateway.target).register("10.0.0.0", 80)
         service.update(metadata={"path": "/"})
+        eventually(lambda: not service._loop._details.is_pending, "the update")
         first = self.join(1)
         start = first.wait_for_start()
         self.assertEqual((1, True, False, ()), (start.epoch, start.is_bootstrap, start.is_restart, start.members))
@@ -203,7 +207,7 @@ class MemberTest(GatewayCase):
         self.assertEqual((2, True, False), (void.epoch, void.is_bootstrap, second.has_ended(void)))
         second.report_leader(2, term=9)
         operator = self.operator(self.gateway)
-        operator.reset_bootstrap("test", force=True)
+        operator.reset_bootstrap("test", epoch=2, force=True)
         eventually(lambda: second.has_ended(void), "the end of the epoch is known")
         self.assert_epoch_ended(False, second.report_ready, void)
         with self.recording(second, UPDATE_LEADER) as leader_reports:
@@ -224,7 +228,7 @@ class MemberTest(GatewayCase):
         for unusable in (
             replace(view, revision=replace(view.revision, number=registration.revision.number - 1)),
             replace(view, revision=replace(view.revision, registry_id="other")),
-            replace(view, is_bootstrapped=False),
+            replace(view, bootstrap_confirmed=False),
             with_node(1, status="suspected"),
             with_node(1, epoch=2),
             with_node(2, status="failed"),
@@ -248,8 +252,8 @@ class MemberTest(GatewayCase):
     def test_session_that_ends_before_its_registration_is_processed_is_noticed_without_a_regular_heartbeat(self):
         send_registration, created = SessionLoop._send_registration, Future()
 
-        def register_and_remove(loop, timeout):
-            registration = send_registration(loop, timeout)
+        def register_and_remove(loop, *arguments):
+            registration = send_registration(loop, *arguments)
             member = created.result(TIMEOUT)
             eventually(lambda: member.view and 1 in member.view.nodes, "the registration in the view")
             loop._leave(registration.incarnation, TIMEOUT)
@@ -259,7 +263,7 @@ class MemberTest(GatewayCase):
         with mock.patch.multiple(SessionLoop, _send_registration=register_and_remove, _jittered=lambda *_: 3600):
             # The removal of a bootstrap node would end the epoch, which triggers a heartbeat anyway.
             created.set_result(self.client(1, self.gateway.target).join("10.0.0.1", 5000, leader_eligible=False))
-            eventually(lambda: created.result().state is SessionState.REMOVED, "the end of the session")
+            eventually(lambda: created.result().state is SessionState.EVICTED, "the end of the session")
 
     def test_b4_only_when_empty_bootstraps_again_after_all_members_have_gone(self):
         self.ready(1).close()
@@ -294,7 +298,7 @@ class MemberTest(GatewayCase):
     def test_b7_member_of_an_ended_epoch_stops_and_keeps_its_file(self):
         listener, operator = RecordingListener(), self.operator(self.gateway)
         member = self.ready(1, epoch_file=self.file, listener=listener)
-        operator.reset_bootstrap("test", force=True)
+        operator.reset_bootstrap("test", epoch=1, force=True)
         eventually(lambda: listener.events[-1] == "epoch ended", "the listener is notified")
         self.assert_epoch_ended(True, member.wait_for_start)
         returned = self.join(1, epoch_file=self.file)
@@ -325,12 +329,12 @@ class MemberTest(GatewayCase):
         relay = self.relay(self.gateway)
         relay.cut()
         restarted, new = self.join(1, relay.target, epoch_file=self.file), self.join(2, relay.target)
-        start = restarted.wait_for_start(0)
+        start = restarted.wait_for_start(timeout=0)
         self.assertEqual((1, False, True), (start.epoch, start.is_bootstrap, start.is_restart))
-        restarted.report_ready(start, 0)
+        restarted.report_ready(start, timeout=0)
         restarted.report_leader(1, term=4)
         eventually(lambda: new._loop.notifier.outage, "the outage is noticed")
-        self.assertRaisesRegex(TimeoutError, r"waiting for the gateway \(.+\)", new.wait_for_start, 0.01)
+        self.assertRaisesRegex(TimeoutError, r"waiting for the gateway \(.+\)", new.wait_for_start, timeout=0.01)
         relay.restore()
         self.assertEqual([1], [node.id for node in new.wait_for_start().members])
         eventually(lambda: (new.view.leader_id, new.view.term) == (1, 4), "the leader is reported")
@@ -347,9 +351,9 @@ class MemberTest(GatewayCase):
             return call(method, *arguments)
 
         with mock.patch.object(calls, "call", lose_ready_reports):
-            self.assertRaises(TimeoutError, member.report_ready, start, 0)
+            self.assertRaises(TimeoutError, member.report_ready, start, timeout=0)
             eventually(lambda: member._reports.failure, "the report has failed")
-            self.assertRaisesRegex(TimeoutError, "the request was lost", member.report_ready, start, 0)
+            self.assertRaisesRegex(TimeoutError, "the request was lost", member.report_ready, start, timeout=0)
         eventually(lambda: len(member.view.ready_members) == 2, "the report is repeated")
         self.assertEqual("epoch=1 state=joining\n", self.file.path.read_text())
         member.report_ready(start)
@@ -359,7 +363,7 @@ class MemberTest(GatewayCase):
         self.ready(1, epoch_file=self.file).close()
         member = self.join(1, epoch_file=self.file)
         calls = member._reports._calls
-        refusals = [GatewayError("the epoch has ended", "FAILED_PRECONDITION", "EPOCH_ENDED")]
+        refusals = [GatewayError("the epoch has ended", "FAILED_PRECONDITION", reason="EPOCH_ENDED")]
 
         def refuse_once(method, *arguments, call=calls.call):
             if method is REPORT_READY and refusals:
@@ -370,19 +374,19 @@ class MemberTest(GatewayCase):
             start = member.wait_for_start()
             member.report_ready(start)
             member.report_leader(1, term=2)
-            view = member._watch.wait_for(lambda view: view.term == 2, TIMEOUT)
+            view = member.wait_for_view(lambda view: view.term == 2, timeout=TIMEOUT)
         self.assertEqual(([], [1]), (refusals, [node.id for node in view.ready_members]))
         self.assertFalse(member.has_ended(start))
 
     def test_waiting_call_fails_if_the_first_registration_is_refused_or_the_member_is_closed(self):
-        with self.client(1, self.gateway.target).join("not a host", 5000) as invalid:
-            self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*ip_address", invalid.wait_for_start)
-            self.assertRaisesRegex(ValueError, "term: 0", invalid.report_leader, 1, 0)
+        with self.client(1, self.gateway.target).join("10.0.0.1", 5000, metadata={"unassigned": "\uffff"}) as invalid:
+            self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*metadata values", invalid.wait_for_start)
+            self.assertRaisesRegex(ValueError, "term: 0", invalid.report_leader, 1, term=0)
             self.assertRaisesRegex(ValueError, "leader_id: -1", invalid.report_leader, -1)
         client = self.client(2, self.gateway.target)
         member = client.join("10.0.0.2", 5000, leader_eligible=False)
         with ThreadPoolExecutor(1) as executor:
-            waiting = executor.submit(member.wait_for_start, TIMEOUT)
+            waiting = executor.submit(member.wait_for_start, timeout=TIMEOUT)
             self.assert_waits_for(member, "a node to bootstrap")
             client.close()
             self.assertRaisesRegex(ValueError, "state closed", waiting.result)
@@ -394,8 +398,8 @@ class MemberTest(GatewayCase):
         member.report_leader(1, term=3)
         eventually(lambda: member._reports._settled_in, "the report is accepted")
         for term in (3, 4):  # The report of term 4 is refused at first.
-            self.assertTrue(other.report_leader(2, 2**63 - 1).accepted)
-            member.report_leader(1, term)
+            self.assertTrue(other.report_leader(2, term=2**63 - 1).accepted)
+            member.report_leader(1, term=term)
             eventually(lambda: member._reports._settled_in and member.view.leader_id == 2, "node 2 is recorded")
             self.gateway.administer(f"/{self.namespace}/clear-leader", reason="wrong term")
             eventually(lambda: member.view.leader_id == 1, "the real leader is recorded again")
@@ -412,7 +416,7 @@ class MemberTest(GatewayCase):
             self.await_heartbeats(member, 3)
             self.assertEqual(1, leader_reports())
         with member._loop._call_lock:  # A lease that expires has the same effect, but takes longer.
-            member._loop._register_again()
+            member._loop._register_again(has_lost_lease=True)
         eventually(lambda: stats().leader_id == 1, "the leader is reported again")
         self.assertEqual([False], [node.joining for node in self.operator(self.gateway).nodes()])
 
@@ -444,7 +448,7 @@ class MemberTest(GatewayCase):
         self.assertEqual(((), True), (member.view.ready_members, self.file.has_been_ready()))
         with member._loop._call_lock, member._reports._lock:  # No report can correct the registration.
             member._loop.notifier.registered = lambda registration: None
-            member._loop._register_again()
+            member._loop._register_again(has_lost_lease=True)
             self.assertTrue(nodes()[0].unready)
         delayed = pb.ReportReadyRequest(node_id=1, incarnation=member._loop.incarnation, epoch=1)
         member._reports._calls.call(REPORT_READY, delayed)
@@ -457,7 +461,7 @@ class MemberTest(GatewayCase):
         for member in members:
             member.report_leader(member.node_id)
         eventually(lambda: members[0].view.conflict, "the conflict")
-        self.assertRegex(members[0].view.conflict, "nodes [12] and [12] both keep reporting themselves")
+        self.assertIn(members[0].view.conflict, (LeaderConflict(0, 1, 2, 2), LeaderConflict(0, 2, 1, 1)))
         members[1].clear_leader_report()
         eventually(lambda: members[1]._reports._settled_in, "the report is withdrawn")
         with self.recording(members[1], UPDATE_LEADER) as leader_reports:
@@ -503,8 +507,8 @@ class MemberTest(GatewayCase):
         process.kill()
 
         def start(member):
-            result = member.wait_for_start(TIMEOUT)
-            member.report_ready(result, TIMEOUT)
+            result = member.wait_for_start(timeout=TIMEOUT)
+            member.report_ready(result, timeout=TIMEOUT)
             return result.epoch, result.is_bootstrap
 
         with ThreadPoolExecutor(2) as executor:
@@ -533,7 +537,7 @@ class MemberTest(GatewayCase):
     def test_member_starts_before_the_gateway_and_survives_its_restart(self):
         with self.killed(self.gateway):
             member = self.join(1)
-            self.assertRaisesRegex(TimeoutError, "the gateway", member.wait_for_start, 1)
+            self.assertRaisesRegex(TimeoutError, "the gateway", member.wait_for_start, timeout=1)
         member.report_ready(member.wait_for_start())
         eventually(lambda: member.view, "the view")
         with self.killed(self.gateway):

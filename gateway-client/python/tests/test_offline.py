@@ -11,7 +11,7 @@ from pathlib import Path
 from unittest import mock
 
 from harness import needs, untrusted_files
-from rollcall import Credentials, CredentialsError, GatewayClient, GatewayError
+from rollcall import CredentialsError, GatewayClient, GatewayError, NodeCredentials
 from rollcall._certificate import certificates
 from rollcall._connections import preference_order
 from rollcall._credentials import Token
@@ -83,10 +83,10 @@ class CredentialsTest(unittest.TestCase):
     def test_identity(self):
         with self.client() as client:
             self.assertEqual(("alpha", 1), (client.namespace, client.node_id))
-        self.assertNotIn("PRIVATE KEY", repr(Credentials.from_directory(self.directory)._read()))
+        self.assertNotIn("PRIVATE KEY", repr(NodeCredentials.from_directory(self.directory)._read()))
 
     def test_tls_receives_only_the_certificates_that_were_checked(self):
-        credentials = Credentials.from_directory(self.directory)
+        credentials = NodeCredentials.from_directory(self.directory)
         before = credentials._read()
         other = (self.files.certs / "beta" / "ca.pem").read_text().replace("CERTIFICATE", "X509 CERTIFICATE")
         for path in (credentials.certificate, credentials.ca_certificates):
@@ -129,7 +129,7 @@ class CredentialsTest(unittest.TestCase):
         names = {"cert.pem": "tls.crt", "key.pem": "tls.key", "ca.pem": "ca.crt"}
         for name, alternative in names.items():
             shutil.copy(self.directory / name, self.directory / alternative)
-        files = Credentials.from_directory(self.directory)
+        files = NodeCredentials.from_directory(self.directory)
         self.assertEqual(list(names), [files.certificate.name, files.key.name, files.ca_certificates.name])
         for name in names:
             os.remove(self.directory / name)
@@ -212,7 +212,7 @@ class CredentialsTest(unittest.TestCase):
             subprocess.run(["openssl", *command], check=True, capture_output=True)
 
     def test_paths_can_be_given_individually(self):
-        files = Credentials(
+        files = NodeCredentials(
             self.directory / "cert.pem",
             self.directory / "key.pem",
             Path(self.files.certs) / "gateway" / "ca.pem",

@@ -125,13 +125,8 @@ class OutageTest(GatewayCase):
         gateway = self.start(*self.OPTIONS, "--max-connection-age", f"{age}s")
         relay = self.relay(gateway)
         statuses = []
-        watch = self.client(2, gateway.target).watch()
-        watcher = threading.Thread(
-            target=lambda: statuses.extend(change.node.status for change in watch if change.node)
-        )
-        watcher.start()
-        self.addCleanup(watcher.join)
-        self.addCleanup(watch.close)
+        observer = self.client(2, gateway.target)
+        observer.watch(listener=lambda view: statuses.extend(node.status for node in view.all_nodes.values()))
         session = self.register(relay.target)
         registered_at = session._last_response_at
         eventually(

@@ -38,7 +38,7 @@ class OutsideProjectTest(GatewayCase):
         (self.directory / "gateway").symlink_to(self.files.certs / "gateway")
         (self.directory / "alpha").symlink_to(self.files.certs / self.namespace)
         # Node 3 stops sending heartbeats now, so that its lease expires while the example is built and first run.
-        self.client(3, self.shared(SHORT_LEASES).target).register("10.0.0.3", 5000).close(remove=False)
+        self.client(3, self.shared(SHORT_LEASES).target).register("10.0.0.3", 5000)._abandon()
 
     def run_in_project(self, commands):
         subprocess.run(["bash", "-euc", commands], cwd=self.directory, check=True, stdout=subprocess.DEVNULL)
@@ -88,14 +88,20 @@ class OutsideProjectTest(GatewayCase):
             member.report_leader(2)
             await_line("members: .*; leader: 2")
         operator = self.operator(gateway)
-        self.assertEqual(1, operator.reset_bootstrap("test", force=True).epoch - other.registration.revision.epoch)
+        self.assertEqual(
+            1,
+            operator.reset_bootstrap("test", epoch=operator.stats().revision.epoch, force=True).epoch
+            - other.registration.revision.epoch,
+        )
         with operator.watch() as watch:
-            watch.wait_for(lambda view: view.is_bootstrapped, TIMEOUT)  # Otherwise the next node would bootstrap too.
+            watch.wait_for_view(
+                lambda view: view.bootstrap_confirmed, timeout=TIMEOUT
+            )  # Otherwise the next node would bootstrap too.
         node.send_signal(signal.SIGINT)
         node.wait(TIMEOUT)
         self.assertEqual([], operator.nodes(), "the node deregistered instead of expiring")
 
-        operator.reset_bootstrap("test")
+        operator.reset_bootstrap("test", epoch=operator.stats().revision.epoch)
         with self.client(2, gateway.target).join("10.0.0.2", 5000).start():
             _, lines = self.start_example(commands, gateway.target)
             await_line(TWO_MEMBERS)
@@ -113,14 +119,40 @@ class OutsideProjectTest(GatewayCase):
         second, others = self.start_example(f"{sys.executable} join.py localhost:8090 alpha/node-2", gateway.target)
         eventually(lambda: others == ["joining ['10.0.0.7:5000']\n", "serving in epoch 1\n"], "the second node serves")
         operator = self.operator(gateway)
-        operator.reset_bootstrap("test", force=True)
+        operator.reset_bootstrap("test", epoch=operator.stats().revision.epoch, force=True)
         self.assertEqual([0, 0, []], [first.wait(TIMEOUT), second.wait(TIMEOUT), operator.nodes()])
 
     def test_python_example_of_the_main_readme(self):
         (self.directory / "join.py").write_text(code_blocks(ROOT / "README.md", "Form a cluster")[-1])
         command = f"{sys.executable} -u join.py localhost:8090 alpha/node-1"
-        _, lines = self.start_example(command, self.shared().target)
+        node, lines = self.start_example(command, self.shared().target)
         eventually(lambda: lines == ["bootstrap the cluster\n"], "the node bootstraps")
+        nodes = self.operator(self.shared()).nodes
+        eventually(lambda: not nodes()[0].joining, "the node is ready")
+        node.terminate()
+        self.assertEqual((0, []), (node.wait(TIMEOUT), nodes()), "the node deregistered")
+
+    def test_python_example_that_follows_the_leader(self):
+        (program,) = code_blocks(CLIENTS / "python" / "README.md", "Follow the leader")
+        self.assertEqual((CLIENTS / "examples" / "follow_leader.py").read_text(), program)
+        command = f"{sys.executable} gateway-client/examples/follow_leader.py localhost:8090 alpha/node-"
+        operator = self.operator(self.shared())
+        leader, _ = self.start_example(command + "2", self.shared().target)
+        eventually(lambda: operator.leader().leader, "node 2 leads")
+        _, lines = self.start_example(command + "1", self.shared().target)
+        greeting = f"leader 2 at {operator.leader().leader.address}: hello, node 1\n"
+        eventually(lambda: greeting in lines, "the node with the lower id calls the leader")
+        leader.terminate()
+        self.assertEqual(0, leader.wait(TIMEOUT))
+        eventually(lambda: lines[-1] == "leader: None\n", "the leader has left, and has no successor")
+
+    @long_form
+    def test_python_example_for_asyncio(self):
+        (self.directory / "peers.py").write_text(*code_blocks(CLIENTS / "python" / "README.md", "Use asyncio"))
+        _, lines = self.start_example(f"{sys.executable} peers.py localhost:8090 alpha/node-1", self.shared().target)
+        with self.client(2, self.shared().target).register("10.0.0.2", 5000):
+            eventually(lambda: "nodes: [1, 2]\n" in lines, "both nodes")
+        eventually(lambda: lines[-1] == "nodes: [1]\n", "node 2 has left")
 
     @needs_node
     def test_node(self):
@@ -145,12 +177,14 @@ class OutsideProjectTest(GatewayCase):
         for language in ("Node.js", "Go"):
             build, run = code_blocks(CLIENT_GUIDE, language)[-2:]
             self.run_in_project(build)
-            operator.reset_bootstrap("test", force=True)  # The previous example has confirmed its bootstrap.
+            operator.reset_bootstrap(
+                "test", epoch=operator.stats().revision.epoch, force=True
+            )  # The previous example has confirmed its bootstrap.
             node, _ = self.start_example(run, gateway.target)
             eventually(lambda: any(n.id == 1 and not n.joining for n in operator.nodes()), "node 1 is ready")
             node.send_signal(signal.SIGSTOP)
             eventually(lambda: operator.stats().active_nodes + operator.stats().suspected_nodes == 0, "leases expire")
-            operator.reset_bootstrap("test", force=True)
+            operator.reset_bootstrap("test", epoch=operator.stats().revision.epoch, force=True)
             node.send_signal(signal.SIGCONT)  # The gateway refuses the next registration with EPOCH_ENDED.
             eventually(lambda: operator.stats().bootstrap_initiated, f"the {language} node gets the next grant")
             node.send_signal(signal.SIGINT)

@@ -276,7 +276,7 @@ class GrpcPeerTlsTest(TransportTests, GatewayCase):
 
     def channel(self, tls, node_id, port, *options):
         address = f"127.0.0.1:{port}"
-        channel = tls.grpc_channel(node_id, address, options) if tls else grpc.insecure_channel(address)
+        channel = tls.grpc_channel(node_id, address, options=options) if tls else grpc.insecure_channel(address)
         self.addCleanup(channel.close)
         return channel
 

@@ -72,11 +72,11 @@ class RendezvousTest(AgentCase):
         eventually(lambda: queue(second._view, "job") == [0], "the spare agent is noticed")
         self.assertEqual(0, second.restart_reasons(), "a full round has no use for another agent")
 
-        self.operator(self.gateway).remove(2)
+        self.operator(self.gateway).evict(2)
         eventually(lambda: second.restart_reasons() == 1, "the loss is noticed")
         first._session._heartbeat_interval = 0.02
         eventually(lambda: first.is_closed, "the removed agent notices its removal")
-        self.assertRaisesRegex(ClosedError, "removed", first.restart_reasons)
+        self.assertRaisesRegex(ClosedError, "evicted", first.restart_reasons)
         joining += self.enter(second)
         self.await_message("Node 3 is waiting for nodes [1] to leave round 2")
         self.assert_round(joining + self.enter(third), 3, (3, 1, 0))
@@ -94,7 +94,7 @@ class RendezvousTest(AgentCase):
         self.assert_round(self.enter(*running), 1, (0, 1))
         relay.cut()
         operator = self.operator(self.gateway)
-        operator.remove(0)
+        operator.evict(0)
         next_job = replace(JOB, id="next")
         joining = self.enter(self.agent(2, next_job), self.agent(3, next_job))
         for node_id in (2, 3):
@@ -102,11 +102,11 @@ class RendezvousTest(AgentCase):
         self.assertEqual(1, operator.leader().term)
         self.assertEqual(0, running[1].restart_reasons(), "an outage does not stop the workers")
 
-        operator.remove(1)
+        operator.evict(1)
         self.assert_round(joining, 2, (2, 3))
         with contextlib.closing(self.agent(0, replace(JOB, id="third", join_timeout=TIMEOUT))) as lone:
-            operator.remove(2)
-            operator.remove(3)
+            operator.evict(2)
+            operator.evict(3)
             self.assertRaisesRegex(TimeoutError, "node 0 is still waiting for", lone.next_round)
 
     def test_waiting_job_does_not_take_over_between_two_rounds(self):
@@ -157,7 +157,7 @@ class RendezvousTest(AgentCase):
         agent = self.agent(0, replace(JOB, min_agents=1, join_timeout=1e9))
         joining = self.enter(agent)
         self.await_message("Node 0 is waiting for node 1 to begin round 1")
-        stalled.report_leader(1, 1)
+        stalled.report_leader(1, term=1)
         self.await_message("Node 0 is waiting for node 1 to announce round 1")
         for _ in range(2):
             self.skipped += 0.6e9
@@ -194,7 +194,7 @@ class OutageTest(AgentCase):
         self.watch = self.operator(self.gateway).watch()
         for relay in self.relays.values():
             relay.cut()
-        self.watch.wait_for(lambda view: view.term and not view.nodes, TIMEOUT)
+        self.watch.wait_for_view(lambda view: view.term and not view.nodes, timeout=TIMEOUT)
         return agents
 
     def hold_during_probes(self, agent, condition):
@@ -206,13 +206,13 @@ class OutageTest(AgentCase):
     def assert_round_survives(self, first, second):
         newcomers = self.agent(0), self.agent(1)
         joining = self.enter(*newcomers)
-        self.watch.wait_for(lambda view: len(queue(view, "job")) == 2 or view.term > self.number, TIMEOUT)
+        self.watch.wait_for_view(lambda view: len(queue(view, "job")) == 2 or view.term > self.number, timeout=TIMEOUT)
         self.hold_during_probes(newcomers[0], lambda: self.watch.view.term == self.number)
 
         self.relays[2].restore()
         eventually(lambda: {0, 1, 2} == set(first._view.nodes), "rank 0 is back, and sees the new agents")
         self.hold_during_probes(first, lambda: first.restart_reasons() == second.restart_reasons() == 0)
-        self.watch.wait_for(lambda view: view.leader_id == 2, TIMEOUT)
+        self.watch.wait_for_view(lambda view: view.leader_id == 2, timeout=TIMEOUT)
         return joining
 
     def test_round_outlasts_the_leases_and_ends_when_a_member_stops_answering(self):
@@ -231,7 +231,7 @@ class OutageTest(AgentCase):
                 timing = ("--heartbeat-interval", "1s", "--node-timeout", "5s", "--failed-retention", "0s")
                 self.gateway = self.start(*timing, "--bootstrap-policy", policy)
                 first, second = self.cut_off_round()
-                self.watch.wait_for(lambda view: not view.all_nodes, TIMEOUT)
+                self.watch.wait_for_view(lambda view: not view.all_nodes, timeout=TIMEOUT)
                 joining = self.assert_round_survives(first, second)
 
                 self.relays[3].restore()

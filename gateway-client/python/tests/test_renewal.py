@@ -242,11 +242,11 @@ class RenewalTest(FakeEnrollmentCase):
     def test_each_renewal_of_a_pod_sends_its_current_token(self):
         path = self.directory.parent / "service-account"
         path.write_text("first\n")
-        enroll(self.server.pod_token, self.directory, os.path.relpath(path), TIMEOUT)
+        enroll(self.server.pod_token, self.directory, kubernetes_token_file=os.path.relpath(path), timeout=TIMEOUT)
         self.assertEqual(str(path), EnrollmentState.read(self.directory).kubernetes_token_file)
         path.write_text("second")
         renew_now(self.directory)
-        enroll(self.server.pod_token, self.directory, path.rename(path.with_name("moved")))
+        enroll(self.server.pod_token, self.directory, kubernetes_token_file=path.rename(path.with_name("moved")))
         renew_now(self.directory)
         self.assertEqual(["first", *["second"] * 3], [claims["kubernetes_token"] for claims in self.server.claims])
         self.assertEqual(

@@ -27,10 +27,16 @@ class RecordingListener(SessionListener):
     def registered(self, registration):
         self.events.append("registered")
 
-    def connection_lost(self, cause):
+    def lease_lost(self):
+        self.events.append("lease lost")
+
+    def update_refused(self, cause):
+        self.events.append(f"refused: {cause.reason}")
+
+    def outage(self, cause):
         self.events.append(f"lost: {cause}")
 
-    def connection_restored(self):
+    def recovered(self):
         self.events.append("restored")
 
     def credentials_expire_soon(self, path, expires_at):
@@ -39,8 +45,8 @@ class RecordingListener(SessionListener):
     def replaced(self):
         self.events.append("replaced")
 
-    def removed(self):
-        self.events.append("removed")
+    def evicted(self):
+        self.events.append("evicted")
 
     def epoch_ended(self):
         self.events.append("epoch ended")
@@ -52,9 +58,11 @@ class SessionTest(GatewayCase):
         client = self.client(1, gateway.target)
         session = client.register("10.0.0.1", 5000, listener=listener)
         listener.registered.side_effect = lambda _: session.update(metadata={"updated": "yes"})
-        self.operator(gateway).reset_bootstrap("a test", force=True)
+        self.operator(gateway).reset_bootstrap("a test", epoch=1, force=True)
         session._heartbeat()
-        self.assertEqual([{"updated": "yes"}], [node.metadata for node in client.nodes()])
+        eventually(lambda: [node.metadata for node in client.nodes()] == [{"updated": "yes"}], "the update")
+        session._heartbeat()
+        listener.lease_lost.assert_not_called()
         self.assertEqual(2, listener.registered.call_count)
 
     def test_a_node_is_listed_with_the_version_of_its_client(self):
@@ -111,9 +119,10 @@ class SessionTest(GatewayCase):
             self.assertEqual([1, 2], [node.id for node in first.nodes()])
             stats = first.stats()
             self.assertEqual((2, 2, 1), (stats.total_nodes, stats.active_nodes, stats.leader_id))
+            self.assertEqual("once", stats.bootstrap_policy)
             self.assertEqual("healthy", first.health().status)
             one.update(metadata={"zone": "b"}, capabilities=["raft", "gossip"])
-            self.assertEqual({"zone": "b"}, dict(second.nodes()[0].metadata))
+            eventually(lambda: second.nodes()[0].metadata == {"zone": "b"}, "the update")
             seen = max(node.last_seen for node in first.nodes())
             eventually(lambda: all(node.last_seen > seen for node in first.nodes()), "a heartbeat from each node")
             self.assertEqual(["active", "active"], [node.status for node in first.nodes()])
@@ -142,30 +151,30 @@ class SessionTest(GatewayCase):
         gateway = self.shared()
         session = self.client(1, gateway.target).register("10.0.0.1", 5000)
         operator = self.operator(gateway)
-        self.assertTrue(operator.remove(1))
-        eventually(lambda: session.state is SessionState.REMOVED, "the session has ended")
+        self.assertTrue(operator.evict(1))
+        eventually(lambda: session.state is SessionState.EVICTED, "the session has ended")
         self.assertEqual([], operator.nodes())
 
     def test_node_can_remove_itself_through_another_client(self):
         gateway = self.shared()
         session = self.client(1, gateway.target).register("10.0.0.1", 5000)
         other = self.client(1, gateway.target)
-        self.assertTrue(other.remove(1))
-        eventually(lambda: session.state is SessionState.REMOVED, "the session has ended")
-        self.assertFalse(other.remove(1))
+        self.assertTrue(other.evict(1))
+        eventually(lambda: session.state is SessionState.EVICTED, "the session has ended")
+        self.assertFalse(other.evict(1))
 
     def test_b5_after_a_reset_a_member_ends_and_any_other_session_registers_again(self):
         gateway, listener = self.shared(), RecordingListener()
         clients = [self.client(node_id, gateway.target) for node_id in (1, 2)]
         member = clients[0]._register_eligible("10.0.0.1", 5000, listener=listener)
         session = clients[1]._register_eligible("10.0.0.2", 5000)
-        self.assertTrue(member.report_leader(1, 1).accepted)
+        self.assertTrue(member.report_leader(1, term=1).accepted)
         operator = self.operator(gateway)
         with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION.*NODES_RUNNING"):
-            operator.reset_bootstrap("test")
-        epoch = operator.reset_bootstrap("test", force=True).epoch
+            operator.reset_bootstrap("test", epoch=1)
+        epoch = operator.reset_bootstrap("test", epoch=1, force=True).epoch
         with self.assertRaisesRegex((GatewayError, ValueError), "(?i)EPOCH_ENDED"):  # A heartbeat may come first.
-            member.update(metadata={"zone": "a"})
+            member.update_now(metadata={"zone": "a"})
         clients[1].stats()
         eventually(lambda: session.registration.revision.epoch == epoch, "the new epoch")
         self.assertTrue(session.registration.is_bootstrap)
@@ -176,8 +185,8 @@ class SessionTest(GatewayCase):
     def test_b1_update_that_receives_the_grant_of_a_new_epoch_keeps_it(self):
         session = self.client(1, self.shared().target)._register_eligible("10.0.0.1", 5000)
         with session._loop._call_lock:  # Otherwise a heartbeat could notice the reset first.
-            epoch = self.operator(self.shared()).reset_bootstrap("test", force=True).epoch
-            updated = session.update(metadata={"zone": "a"})
+            epoch = self.operator(self.shared()).reset_bootstrap("test", epoch=1, force=True).epoch
+            updated = session.update_now(metadata={"zone": "a"})
         self.assertEqual((True, epoch), (updated.is_bootstrap, updated.revision.epoch))
         self.assertTrue(session._heartbeat())
         self.assertIs(updated, session.registration)
@@ -197,7 +206,8 @@ class SessionTest(GatewayCase):
     def test_session_registers_again_after_its_lease_expires(self):
         gateway = self.shared(SHORT_LEASES)
         relay = self.relay(gateway)
-        session = self.client(1, relay.target).register("10.0.0.1", 5000)
+        listener = RecordingListener()
+        session = self.client(1, relay.target).register("10.0.0.1", 5000, listener=listener)
         first = session.registration.incarnation
         relay.cut()
         stats = self.operator(gateway).stats
@@ -205,6 +215,9 @@ class SessionTest(GatewayCase):
         relay.restore()
         eventually(lambda: stats().active_nodes == 1, "the node is registered again")
         eventually(lambda: session.registration.incarnation != first, "a new incarnation")
+        eventually(lambda: listener.events.count("registered") > 1, "the listener is notified")
+        events = [event for event in listener.events if event in ("registered", "lease lost")]
+        self.assertEqual(["registered", "lease lost", "registered"], events[:3])
 
     def test_heartbeats_fall_back_to_unary_calls_if_streams_are_unsupported(self):
         with _Proxy(self.shared(), self.files, self.node(1), responses_per_stream=0) as proxy:
@@ -253,12 +266,12 @@ class SessionTest(GatewayCase):
         watch = client.watch()
         changes = iter(watch)
         next(changes)
-        session.update(metadata={"round": "1"})
+        session.update_now(metadata={"round": "1"})
         with _as_forked_process():
             for call in (
                 client.nodes,
                 client.watch,
-                lambda: watch.wait_for(bool),
+                lambda: watch.wait_for_view(bool),
                 lambda: client.register("10.0.0.1", 5000),
                 lambda: client.join("10.0.0.1", 5000),
                 member.wait_for_start,
@@ -267,6 +280,8 @@ class SessionTest(GatewayCase):
                 session._heartbeat,
                 session.update,
                 member.wait_for_end,
+                member.watch,
+                lambda: member.wait_for_view(bool),
                 lambda: session.report_leader(1),
                 lambda: setattr(session, "_heartbeat_interval", 1),
                 lambda: next(changes),
@@ -276,17 +291,17 @@ class SessionTest(GatewayCase):
                 resource.close()
         self.assertEqual([SessionState.REGISTERED] * 2, [session.state, member.state])
         self.assertTrue(session._heartbeat())
-        self.assertIn(1, next(iter(watch)).view.nodes)
+        self.assertIn(1, next(iter(watch)).nodes)
 
     def test_details_of_the_wrong_type_are_refused_by_name(self):
         client = self.client(1, self.shared().target)
         with self.assertRaisesRegex(TypeError, "capabilities: 'raft'"):
-            client.register("10.0.0.1", 5000, "raft")
+            client.register("10.0.0.1", 5000, capabilities="raft")
         with self.assertRaisesRegex(TypeError, "leader_eligible: str"):
             client.join("10.0.0.1", 5000, leader_eligible="false")
         with self.assertRaisesRegex(TypeError, "epoch_file: str"):
             client.join("10.0.0.1", 5000, epoch_file="/var/lib/node")
-        session = client.register("10.0.0.1", 5000, ["raft"], {"round": "6"})
+        session = client.register("10.0.0.1", 5000, capabilities=["raft"], metadata={"round": "6"})
         for details, message in (
             ({"metadata": {"round": 7}}, r"metadata\['round'\]: int"),
             ({"metadata": {7: "round"}}, "metadata key: int"),
@@ -305,10 +320,8 @@ class SessionTest(GatewayCase):
         relay = self.relay(gateway)
         session = self.client(1, relay.target).register("10.0.0.1", 5000)
         relay.cut()
-        with self.assertRaises(GatewayError) as raised:
-            session.update(address=("not a host", 5001))
-        self.assertTrue(raised.exception.is_transient)
-        epoch = self.operator(gateway).reset_bootstrap("test", force=True).epoch
+        session.update(address=("10.0.0.1", 5001), metadata={"unassigned": "\uffff"})  # Only the gateway refuses this.
+        epoch = self.operator(gateway).reset_bootstrap("test", epoch=1, force=True).epoch
         relay.restore()
         eventually(lambda: session.registration.revision.epoch == epoch, "the node is registered again")
         self.assertEqual([5000], [node.port for node in self.operator(gateway).nodes()])
@@ -325,7 +338,7 @@ class SessionTest(GatewayCase):
     def test_first_reply_is_lost_and_the_node_is_removed_before_the_retry(self):
         operator = self.operator(self.shared())
         with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION.*SESSION_ENDED.*removed"):
-            self._register_with_lost_reply(self.shared(), lambda: operator.remove(1))
+            self._register_with_lost_reply(self.shared(), lambda: operator.evict(1))
         self.assertEqual([], operator.nodes())
 
     def _register_with_lost_reply(self, gateway, before_retry):

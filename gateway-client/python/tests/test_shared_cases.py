@@ -5,6 +5,7 @@ import contextlib
 import functools
 import itertools
 import pickle
+import queue
 import re
 import socket
 import subprocess
@@ -18,9 +19,19 @@ import grpc
 
 from fake_gateway import FakeGateway
 from harness import ROOT, TIMEOUT, await_heartbeats, eventually, needs, untrusted_files
-from rollcall import ClusterWatch, Credentials, GatewayClient, GatewayError, SessionListener, SessionState
+from rollcall import (
+    GatewayClient,
+    GatewayError,
+    NodeCredentials,
+    SessionListener,
+    SessionState,
+    WatchListener,
+)
+from rollcall._description import NodeDescription
+from rollcall._details import Details
 from rollcall._freshness import SearchSchedule
 from rollcall._session_loop import SessionLoop
+from rollcall._watch import WatchStream
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
 from rollcall.v1 import refusal_pb2
@@ -65,7 +76,7 @@ class SharedCasesTest(unittest.TestCase):
         gateway, listener = self.gateway(), mock.create_autospec(SessionListener, instance=True)
         session = self.client(gateway.target).register("10.0.0.1", 5000, listener=listener)
         listener.reset_mock()
-        for name in ("registered", "connection_lost", "connection_restored", "replaced", "removed"):
+        for name in ("registered", "lease_lost", "outage", "recovered", "replaced", "evicted"):
             getattr(listener, name).side_effect = THROWN[thrown]
         if event == "outage":
             gateway.refuse("ABORTED")
@@ -112,17 +123,50 @@ class SharedCasesTest(unittest.TestCase):
         self.assertIsNone(client.register_node(1, "10.0.0.1", 5000, []))
 
     @cases("watch-listeners")
-    def test_watch_whose_loop_raises_stays_current_and_resumes(self, thrown):
+    def test_watch_whose_listener_raises_continues(self, thrown):
         gateway = self.gateway()
         gateway.watch_messages.put(pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True)))
         gateway.watch_messages.put(_change("7=active"))
-        watch = self.client(gateway.target).watch()
-        with self.assertRaises(THROWN[thrown]):
-            for _ in watch:
-                raise THROWN[thrown]
-        watch.wait_for(lambda view: 7 in view.nodes, TIMEOUT)
-        self.assertIsNone(watch.disconnect_reason)
-        self.assertEqual(7, next(iter(watch)).node.id)
+        listener = mock.create_autospec(WatchListener, instance=True)
+        listener.view_changed.side_effect = THROWN[thrown]
+        watch = self.client(gateway.target).watch(listener=listener)
+        eventually(lambda: listener.view_changed.call_count == 2, "the second view")
+        self.assertEqual(([7], None), (list(listener.view_changed.call_args.args[0].nodes), watch.outage))
+
+    def views(self, gateway):
+        """Returns an iterator over the views that a listener receives."""
+        views = queue.SimpleQueue()
+        self.client(gateway.target).watch(listener=views.put)
+        return iter(lambda: views.get(timeout=TIMEOUT), None)
+
+    def test_r2_listener_receives_each_change_of_staleness_but_no_unchanged_view(self):
+        gateway, listener = self.gateway(), mock.create_autospec(WatchListener, instance=True)
+        gateway.watch_messages.put(pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True)))
+        for age in (0, 7000, 8000, 0):
+            gateway.watch_messages.put(pb.WatchNodesResponse(progress=pb.WatchProgress(), state_age_ms=age))
+        client = self.client(gateway.target)
+        client._reads.leave_if_stale = lambda *_: False
+        watch = client.watch(listener=listener)
+        eventually(lambda: len(listener.method_calls) >= 3, "three events")
+        expected = [mock.call.view_changed(watch.view), mock.call.staleness_changed(7), mock.call.staleness_changed(0)]
+        self.assertEqual(expected, listener.method_calls)
+
+    def test_lost_lease_is_reported_once_and_only_for_an_expired_or_unknown_session(self):
+        for cause, count in (("EXPIRED", 1), ("UNKNOWN", 1), ("RESET", 0)):
+            gateway, listener = self.gateway(), mock.create_autospec(SessionListener, instance=True)
+            session = _register_without_thread(self.client(gateway.target), listener=listener)
+            gateway.registration_failures = ["ABORTED"]
+            for step in (session._loop._step, session._heartbeat):
+                gateway.ended = pb.SessionEnd.Value(f"SESSION_END_{cause}")
+                step()
+                self.assertEqual(count, listener.lease_lost.call_count, cause)
+
+    @cases("invalid-details")
+    def test_client_checks_the_details_itself(self, field, value, outcome):
+        details = Details(NodeDescription.of(("10.0.0.1", 5000), (), None, True))
+        with self.assertRaises(ValueError) if outcome == "invalid" else contextlib.nullcontext():
+            details.change(**details_of(field, value))
+        self.assertEqual(outcome == "valid", details.is_pending)
 
     @cases("unresponsive-addresses")
     def test_first_operation_with_an_unresponsive_address_succeeds(self, operation, addresses):
@@ -155,13 +199,13 @@ class SharedCasesTest(unittest.TestCase):
         elif operation == "register":
             client.register("10.0.0.1", 5000, timeout=0)
         else:
-            {"read": client.nodes, "write": lambda: client.remove(8)}[operation]()
+            {"read": client.nodes, "write": lambda: client.evict(8)}[operation]()
 
     def test_reset_names_the_epoch_that_it_ends(self):
         """A reset is repeated at the next address like any other write, so it must not apply to a later epoch."""
         gateway = self.gateway()
-        self.client(gateway.target).reset_bootstrap("test")
-        self.assertEqual(pb.ResetBootstrapRequest(reason="test", epoch=2), gateway.requests[-1])
+        self.client(gateway.target).reset_bootstrap("test", epoch=7)
+        self.assertEqual(pb.ResetBootstrapRequest(reason="test", epoch=7), gateway.requests[-1])
 
     def test_b5_higher_epoch_that_another_thread_sees_during_a_registration_is_not_lost(self):
         gateway = self.gateway()
@@ -178,10 +222,13 @@ class SharedCasesTest(unittest.TestCase):
     @cases("failed-updates")
     def test_session_whose_update_failed_registers_again(self, update_refusal, registration_refusal, details):
         gateway = self.gateway()
-        session = _register_without_thread(self.client(gateway.target))
-        session._loop._state = SessionState.REJOINING
+        listener = mock.create_autospec(SessionListener, instance=True)
+        session = _register_without_thread(self.client(gateway.target), listener=listener)
         _refuse(gateway, *update_refusal.split())
-        self.assertRaises(GatewayError, session.update, ("10.0.0.1", 9000))
+        session.update(address=("10.0.0.1", 9000))
+        session._loop._updater.attempt()
+        self.assertEqual((9000, SessionState.REGISTERED), (gateway.requests[-1].port, session.state))
+        session._loop._state = SessionState.REJOINING
         if registration_refusal:
             _refuse(gateway, *registration_refusal.split())
             session._loop._step()
@@ -189,6 +236,7 @@ class SharedCasesTest(unittest.TestCase):
         session._loop._step()
         self.assertIs(SessionState.REGISTERED, session.state)
         self.assertEqual({"old": 5000, "new": 9000}[details], gateway.requests[-1].port)
+        self.assertEqual(int(details == "old"), listener.update_refused.call_count)
 
     @cases("lost-first-replies")
     def test_first_registration_whose_session_ends_before_the_retry(self, event, addresses, outcome):
@@ -221,10 +269,10 @@ class SharedCasesTest(unittest.TestCase):
         command += " -addext subjectAltName=DNS:gateway_1 -keyout key.pem -out cert.pem"
         subprocess.run(command.split(), cwd=certs / "gateway", check=True, capture_output=True)
         gateway = self.resources.enter_context(contextlib.closing(FakeGateway(mock.Mock(certs=certs))))
-        files = Credentials.from_directory(self.files.node(1), certs / "gateway" / "cert.pem")
-        with GatewayClient(gateway.target, files, "gateway_1", TIMEOUT) as client:
+        files = NodeCredentials.from_directory(self.files.node(1), ca_certificates=certs / "gateway" / "cert.pem")
+        with GatewayClient(gateway.target, files, server_name="gateway_1", timeout=TIMEOUT) as client:
             self.assertEqual([], client.nodes())
-        with GatewayClient(gateway.target, files, "gateway_2", TIMEOUT) as client:
+        with GatewayClient(gateway.target, files, server_name="gateway_2", timeout=TIMEOUT) as client:
             self.assertRaisesRegex(GatewayError, "not valid for the name gateway_2", client.nodes)
 
     @cases("retry-delays")
@@ -242,7 +290,7 @@ class SharedCasesTest(unittest.TestCase):
         else:
             gateway.refuse(code, requested)
             wait = mock.Mock()
-            with mock.patch.object(ClusterWatch, "_sleep", lambda watch, *delay: (wait(*delay), watch.close())):
+            with mock.patch.object(WatchStream, "_sleep", lambda watch, *delay: (wait(*delay), watch.close())):
                 # Iterating would raise a permanent refusal, unless the watch happened to close first.
                 self.resources.enter_context(client.watch())
                 eventually(lambda: wait.call_args, "the watch to delay its retry")
@@ -270,6 +318,7 @@ class SharedCasesTest(unittest.TestCase):
             loop._step()
             self.assertGreater(wait.call_args.args[0], 0)
             session.update(metadata={"zone": "b"})
+            loop._updater.attempt()
             self.assertEqual(0, wait.call_args.args[0])
             # A session that ends at its first heartbeat must not cause a busy loop.
             for is_immediate in (True, False):
@@ -300,7 +349,9 @@ class SharedCasesTest(unittest.TestCase):
         nodes = [_node(node) for node in snapshot.split(", ")]
         gateway.watch_messages.put(pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(nodes=nodes, complete=True)))
         gateway.watch_messages.put(_change(change))
-        view = next(change.view for change in self.client(gateway.target).watch() if change.kind == "node")
+        view = next(view for view in self.client(gateway.target).watch() if view.revision.number == 1)
+        node_id, status = change.split("=")
+        self.assertEqual(status.replace("paused", "other"), f"{view.all_nodes[int(node_id)].status}")
         self.assertEqual(f"[{live}]", str(sorted(view.nodes)))
         self.assertEqual(f"[{every}]", str(sorted(view.all_nodes)))
 
@@ -315,12 +366,9 @@ class SharedCasesTest(unittest.TestCase):
                 revision += 1
                 changes.changes.add(revision=revision, node=_node("1=active") if kind == "node" else None)
             gateway.watch_messages.put(pb.WatchNodesResponse(revision=revision, changes=changes))
-        expected = [("snapshot", 0)] + [("node", int(number)) for number in delivered.split(", ")]
-        watch = iter(self.client(gateway.target).watch())
-        for kind_and_revision in expected:
-            change = next(watch)
-            self.assertEqual(kind_and_revision, (change.kind, change.view.revision.number))
-            self.assertEqual((None, None), (change.view.leader_id, change.view.bootstrap_node_id))
+        for number, view in zip(["0", *delivered.split(", ")], self.views(gateway)):
+            self.assertEqual((int(number), None, None), (view.revision.number, view.leader_id, view.bootstrap_node_id))
+        self.assertEqual(([1], 1), (list(view.nodes), len(gateway.requests)))
 
     @cases("other-branches")
     def test_progress_on_another_branch_is_a_gap_unless_the_namespace_is_empty(self, revision, needs_snapshot):
@@ -331,9 +379,10 @@ class SharedCasesTest(unittest.TestCase):
         put(pb.WatchNodesResponse(revision=at, branch=1, snapshot=pb.WatchSnapshot(complete=True)))
         put(pb.WatchNodesResponse(revision=at, branch=2, progress=pb.WatchProgress()))
         put(pb.WatchNodesResponse(revision=at + 1, branch=2, changes=changes))
-        watch = iter(self.client(gateway.target).watch())
-        self.assertEqual("snapshot", next(watch).kind)
-        self.assertEqual("snapshot" if needs_snapshot == "true" else "node", next(watch).kind)
+        views = self.views(gateway)
+        self.assertEqual(at, next(views).revision.number)
+        expected = ([], 2) if needs_snapshot == "true" else ([1], 1)
+        self.assertEqual(expected, (list(next(views).nodes), len(gateway.requests)))
 
     @cases("leader-ids")
     def test_leader_id_distinguishes_node_zero_from_no_leader(self, legacy_id, explicit_id, leader):
@@ -347,7 +396,7 @@ class SharedCasesTest(unittest.TestCase):
         client = self.client(gateway.target)
         for reply in replies.split(", "):
             gateway.state = _position(reply)
-            client.remove(8)
+            client.evict(8)
         expected = _position(position) if position else {}
         gateway.state.update(expected)
         gateway.requests.clear()
@@ -360,7 +409,7 @@ class SharedCasesTest(unittest.TestCase):
         gateways = [self.gateway_in(f"{revision}@0") for revision in revisions.split(", ")]
         client = self.client(*(gateway.target for gateway in gateways))
         with mock.patch.dict(gateways[0].state, revision=5):
-            client.remove(8)
+            client.evict(8)
         self.assertEqual(int(result), client.leader().revision.number)
         before = sum(len(gateway.requests) for gateway in gateways)
         client.leader()
@@ -395,7 +444,7 @@ class SharedCasesTest(unittest.TestCase):
         client = self.client_of_gateways(gateways)
         if operation == "watch":
             watch = client.watch()
-            eventually(lambda: watch.view and int(age) <= watch.view.age < int(age) + 50, "a view of that age")
+            eventually(lambda: watch.view and int(age) <= watch.age < int(age) + 50, "a view of that age")
             return
         if operation == "retry":
             self.assertRaisesRegex(GatewayError, "GATEWAY_BEHIND", client.leader)
@@ -425,8 +474,28 @@ class SharedCasesTest(unittest.TestCase):
         client._connections._failback_timer.cancel()
         client._connections._try_failback()
         first.requests.clear()
-        client.remove(8)
+        client.evict(8)
         self.assertEqual([], first.requests)
+
+
+def details_of(field, value):
+    """Returns the arguments of ``update`` for a row of the section invalid-details."""
+    if "*" in value:
+        unit, count = value.split("*")
+        value = (chr(int(unit[2:], 16)) if unit.startswith("U+") else unit) * int(count)
+    size = int(value) if value.isdigit() else 0
+    names = [f"{number:02}" for number in range(min(size, 99))]
+    metadata = {
+        "key": {value: "a"},
+        "value": {"a": value},
+        "entries": dict.fromkeys(names, ""),
+        "bytes": {name: "a" * ((size + index) // 32 - 2) for index, name in enumerate(names[:32])},
+    }
+    return {
+        "address": (value if field == "host" else "10.0.0.1", 5000),
+        "capabilities": {"capability": [value], "capabilities": names}.get(field, []),
+        "metadata": metadata.get(field, {}),
+    }
 
 
 def _position(text):
@@ -439,6 +508,7 @@ def _register_without_thread(client, **options):
     with mock.patch.object(SessionLoop, "_run"):
         session = client.register("10.0.0.1", 5000, **options)
         session._loop._thread.join()
+    session._loop._updater.close()
     return session
 
 

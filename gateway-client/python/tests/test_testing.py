@@ -1,6 +1,7 @@
 """Tests rollcall.testing.Gateway and the legacy server."""
 
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -61,7 +62,9 @@ class RunningGatewayTest(TestingCase):
         self.assertEqual("registered", first.register_node(2, "127.0.0.1", 5002, [])["status"])
         self.assertEqual([0, 1, 2], [each["node_id"] for each in observer.get_nodes()])
         self.assertEqual((False, True), (first.remove_node(1), observer.remove_node(1)))
-        self.assertRaisesRegex(RuntimeError, "already been started", self.server.start)
+        self.assertRaisesRegex(RuntimeError, "already been started", Gateway.start, self.server)
+        self.server.start()
+        self.assertEqual((True, 2), (self.server.is_running, len(observer.get_nodes())), "the same gateway still runs")
 
     def test_nodes_can_use_tls_between_them_before_they_register(self):
         first, second = (self.legacy(self.server.port).peer_tls(node_id) for node_id in (0, 1))
@@ -71,7 +74,7 @@ class RunningGatewayTest(TestingCase):
             server, port = first.grpc_server("127.0.0.1:0", threads, handlers=[service])
             server.start()
             self.addCleanup(server.stop, None)
-            with second.grpc_channel(0, f"127.0.0.1:{port}", [("grpc.enable_http_proxy", 0)]) as channel:
+            with second.grpc_channel(0, f"127.0.0.1:{port}", options=[("grpc.enable_http_proxy", 0)]) as channel:
                 self.assertEqual(b"1", channel.unary_unary("/Raft/Vote")(b"", TIMEOUT))
 
     def test_concurrent_calls_return_the_same_private_credentials(self):
@@ -111,6 +114,24 @@ class GatewayLifecycleTest(TestingCase):
         with mock.patch.dict(os.environ, PATH=str(self.directory)):
             self.assertRaisesRegex(RuntimeError, "rollcall-gateway is not in PATH", Gateway().start)
 
+    def test_the_legacy_server_runs_until_it_is_stopped_or_exits(self):
+        program, pid = self.directory / "rollcall-gateway", self.directory / "pid"
+        program.write_text(f"#!/bin/sh\necho $$ >{pid}\necho 'Gateway ready: nodes localhost:1,'\nread line\n")
+        program.chmod(0o755)
+        server = GRPCGatewayServer()
+        self.addCleanup(server.stop)
+        self.addCleanup(signal.signal, signal.SIGALRM, signal.getsignal(signal.SIGALRM))
+        server.wait_for_termination()
+        self.assertIs(False, server.is_running)
+        for end in (lambda *_: os.kill(int(pid.read_text()), signal.SIGKILL), lambda *_: server.stop()):
+            with mock.patch.dict(os.environ, PATH=str(self.directory)):
+                server.start()
+            self.assertIs(True, server.is_running)
+            signal.signal(signal.SIGALRM, end)
+            signal.setitimer(signal.ITIMER_REAL, 0.05)
+            server.wait_for_termination()
+            self.assertIs(False, server.is_running)
+
     @long_form
     def test_a_failed_start_quotes_the_gateway_and_leaves_no_files(self):
         gateway = Gateway(settings={"node-timeout": "soon"})
@@ -138,7 +159,9 @@ class GatewayLifecycleTest(TestingCase):
         with mock.patch.dict(os.environ, grpc_proxy="", TMPDIR=str(self.directory)):
             with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as parent:
                 port = int(parent.stdout.readline())
-                with GatewayClient(f"localhost:{port}", credentials, "gateway.example", TIMEOUT) as client:
+                with GatewayClient(
+                    f"localhost:{port}", credentials, server_name="gateway.example", timeout=TIMEOUT
+                ) as client:
                     self.assertTrue(client.join("127.0.0.1", 5000).wait_for_start().is_bootstrap)
                 parent.kill()
         eventually(lambda: not is_listening(port), "the gateway has stopped")

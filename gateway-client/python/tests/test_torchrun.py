@@ -2,7 +2,6 @@
 
 import collections
 import importlib.metadata
-import itertools
 import json
 import logging
 import os
@@ -128,13 +127,14 @@ class TorchrunTest(GatewayCase):
 
         agents.pop(survivors[0]).terminate()  # Leases now last an hour, so the others need this agent to deregister.
         self.await_training("cd")
-        watch = operator.watch()
-        watch.wait_for(bool, TIMEOUT)
+        entries = []
+        watch = operator._watch(on_node=lambda _, node: entries.append(node))
+        watch.wait_for_view(bool, timeout=TIMEOUT)
         (self.directory / "stop").touch()
         self.assertEqual([0, 0], [agent.wait(TIMEOUT) for agent in agents.values()])
         self.assertEqual(["suspected"], [node.status for node in operator.nodes()], "only agent e is still listed")
-        changes = itertools.takewhile(lambda change: len(change.view.nodes) > 1, watch)
-        self.assertIn("finished", [change.node.metadata["torchrun.phase"] for change in changes if change.node])
+        watch.wait_for_view(lambda view: len(view.nodes) == 1, timeout=TIMEOUT)
+        self.assertIn("finished", [node.metadata["torchrun.phase"] for node in entries if node])
 
         weights = collections.defaultdict(set)
         for name in "abcd":
@@ -154,14 +154,14 @@ class TorchrunTest(GatewayCase):
 
         for relay in relays:
             relay.cut()
-        term = watch.wait_for(lambda view: not view.all_nodes, TIMEOUT).term
+        term = watch.wait_for_view(lambda view: not view.all_nodes, timeout=TIMEOUT).term
         self.agent("c", 2, gateway.target)
         self.agent("d", 3, gateway.target)
         for name in "cd":
             eventually(lambda: f"to stop answering in round {term}" in self.output(name), f"agent {name} is blocked")
 
         relays[0].restore()
-        watch.wait_for(lambda view: 0 in view.nodes, TIMEOUT)
+        watch.wait_for_view(lambda view: 0 in view.nodes, timeout=TIMEOUT)
         for _ in range(30):  # The agent's watch may reconnect up to ten seconds after its session.
             self.assertEqual(world, self.await_training("ab")["a"]["world"], "the workers were never restarted")
         self.assertEqual((term, [], []), (watch.view.term, self.steps("c"), self.steps("d")))

@@ -12,6 +12,7 @@ import time
 import rollcall
 
 HOST = "127.0.0.1"
+POLL_INTERVAL = 0.01
 
 
 def report(event):
@@ -63,13 +64,24 @@ def register(client, last_event):
     if last_event == "updated":
         time.sleep(1)
         session.update(metadata={"version": "2"})
+        while not any(node.metadata for node in client.nodes()):
+            time.sleep(POLL_INTERVAL)
     report(last_event)
     serve(listener)
 
 
 def watch(client):
-    for change in client.watch():
-        report(change.node.status if change.node else change.kind)
+    """Reports each new status of a node. It polls the view, because older clients do not iterate over views."""
+    watched, previous = client.watch(), set()
+    while watched.view is None:
+        time.sleep(POLL_INTERVAL)
+    report("snapshot")
+    while True:
+        current = {(node.incarnation, node.status) for node in watched.view.all_nodes.values()}
+        for _, status in current - previous:
+            report(status)
+        previous = current
+        time.sleep(POLL_INTERVAL)
 
 
 if __name__ == "__main__":

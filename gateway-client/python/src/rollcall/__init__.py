@@ -24,40 +24,53 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from ._client import GatewayClient
-    from ._credentials import Credentials
+    from ._credentials import NodeCredentials
     from ._enrollment import enroll
     from ._epoch_file import EpochFile
     from ._errors import CredentialsError, EpochEndedError, GatewayError
     from ._member import ClusterMember
-    from ._model import ClusterStart, Health, Leadership, Node, NodeList, Registration, Revision, Stats
+    from ._model import (
+        ClusterStart,
+        Health,
+        LeaderConflict,
+        Leadership,
+        Node,
+        NodeList,
+        NodeStatus,
+        Registration,
+        Revision,
+        Stats,
+    )
     from ._peer_tls import PeerTls
     from ._session import NodeSession
     from ._session_events import SessionListener, SessionState
-    from ._watch import Change, ClusterView, ClusterWatch
+    from ._watch import ClusterView, ClusterWatch, WatchListener
 
 __all__ = [
-    "Change",
     "ClusterMember",
     "ClusterStart",
     "ClusterView",
     "ClusterWatch",
-    "Credentials",
     "CredentialsError",
     "EpochEndedError",
     "EpochFile",
     "GatewayClient",
     "GatewayError",
     "Health",
+    "LeaderConflict",
     "Leadership",
     "Node",
+    "NodeCredentials",
     "NodeList",
     "NodeSession",
+    "NodeStatus",
     "PeerTls",
     "Registration",
     "Revision",
     "SessionListener",
     "SessionState",
     "Stats",
+    "WatchListener",
     "enroll",
 ]
 

@@ -10,7 +10,7 @@ import operator
 import os
 from pathlib import Path
 from types import FunctionType, MethodType
-from typing import Any, Optional, TypeVar
+from typing import Any, Optional, TypeVar, cast
 
 T = TypeVar("T")
 
@@ -42,6 +42,16 @@ def callback(name: str, value: object) -> None:
     # The exact type is checked because inspect mistakes a method of mock.create_autospec for a coroutine function.
     if type(value) in (FunctionType, MethodType) and inspect.iscoroutinefunction(value):
         raise TypeError(f"{name}: a coroutine function (expected: a function that is defined without async)")
+
+
+def listener(value: Any, kind: type[T]) -> T:
+    """Accepts any object that has all the callbacks of the class ``kind``."""
+    names = [name for name in vars(kind) if not name.startswith("_")]
+    if isinstance(value, type) or not all(hasattr(value, name) for name in names):
+        raise wrong_type("listener", value, f"an instance of a subclass of {kind.__name__}")
+    for name in names:
+        callback(f"listener.{name}", getattr(value, name))
+    return cast(T, value)
 
 
 def path(name: str, value: object) -> Path:

@@ -217,7 +217,9 @@ class Calls:
         """Records a failed call or stream, fails over if necessary, and returns an error that explains the cause."""
         failure = _explain(connection, error)
         if connection.is_retired:  # The client itself closed this connection, so there is no reason to fail over.
-            return GatewayError(str(failure), "UNAVAILABLE", failure.reason, failure.retry_after, is_transient=True)
+            return GatewayError(
+                str(failure), "UNAVAILABLE", reason=failure.reason, retry_after=failure.retry_after, is_transient=True
+            )
         if failure.code == "DEADLINE_EXCEEDED":
             self.record_missed_deadline(connection)
         elif failure.reason == "GATEWAY_BEHIND":
@@ -247,7 +249,13 @@ class Calls:
         fault = diagnose(connection.endpoint, self.connections.credentials, self.connections.server_name)
         if fault is None:
             return failure
-        return GatewayError(fault.text, failure.code, fault.reason, failure.retry_after, fault.is_transient)
+        return GatewayError(
+            fault.text,
+            failure.code,
+            reason=fault.reason,
+            retry_after=failure.retry_after,
+            is_transient=fault.is_transient,
+        )
 
 
 def _explain(connection: Connection, error: grpc.RpcError) -> GatewayError:

@@ -16,7 +16,7 @@ from ._calls import (
     Calls,
 )
 from ._connections import Connections
-from ._credentials import Credentials
+from ._credentials import NodeCredentials
 from ._description import NodeDescription
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._epoch_file import EpochFile
@@ -32,7 +32,7 @@ from ._session import EligibleSession, NodeSession
 from ._session_events import SessionListener, checked_listener
 from ._session_loop import SessionLoop
 from ._update_check import UpdateCheck
-from ._watch import ClusterWatch
+from ._watch import ClusterWatch, Listener, NodeObserver, WatchStream
 from .v1 import gateway_pb2 as pb
 
 _DEFAULT_CALL_TIMEOUT = 10.0
@@ -49,10 +49,10 @@ class GatewayClient:
     failover, the client returns to its first address if that address is healthy again.
 
     ``credentials`` is a directory with ``cert.pem``, ``key.pem``, ``ca.pem`` and ``token.jwt``, or a
-    :class:`Credentials` object. The files are reloaded when they change. ``server_name`` is the name in the gateway's
-    certificate, and is needed only if that name differs from the target's host. ``timeout`` is the deadline of each
-    call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that time, the
-    next address is tried too.
+    :class:`NodeCredentials` object. The files are reloaded when they change. ``server_name`` is the name in the
+    gateway's certificate, and is needed only if that name differs from the target's host. ``timeout`` is the deadline
+    of each call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that
+    time, the next address is tried too.
 
     If the directory is enrolled (see :func:`enroll`), the client follows the gateways' addresses unless given targets,
     and a background thread renews the credentials until :meth:`close`. A call with expired credentials waits for their
@@ -73,7 +73,8 @@ class GatewayClient:
     def __init__(
         self,
         targets: Union[str, Sequence[str], None] = None,
-        credentials: Union[str, Path, Credentials, None] = None,
+        credentials: Union[str, Path, NodeCredentials, None] = None,
+        *,
         server_name: Optional[str] = None,
         timeout: float = _DEFAULT_CALL_TIMEOUT,
     ) -> None:
@@ -84,8 +85,8 @@ class GatewayClient:
             _arguments.text("server_name", server_name)
         if not (targets is None or isinstance(targets, Iterable)):
             raise _arguments.wrong_type("targets", targets, "host:port, or a list of such addresses")
-        if not isinstance(credentials, Credentials):
-            credentials = Credentials.from_directory(_arguments.path("credentials", credentials))
+        if not isinstance(credentials, NodeCredentials):
+            credentials = NodeCredentials.from_directory(_arguments.path("credentials", credentials))
         path = credentials._enrolled_directory()
         enrolled = None if path is None else EnrolledDirectory(path)
         has_explicit_targets = targets is not None
@@ -135,6 +136,7 @@ class GatewayClient:
         self,
         host: str,
         port: int,
+        *,
         capabilities: Sequence[str] = (),
         metadata: Optional[Mapping[str, str]] = None,
         listener: Optional[SessionListener] = None,
@@ -189,9 +191,9 @@ class GatewayClient:
         self,
         host: str,
         port: int,
+        *,
         capabilities: Sequence[str] = (),
         metadata: Optional[Mapping[str, str]] = None,
-        *,
         epoch_file: Optional[EpochFile] = None,
         listener: Optional[SessionListener] = None,
         leader_eligible: bool = True,
@@ -245,11 +247,28 @@ class GatewayClient:
             resource.close()
             raise
 
-    def watch(self) -> ClusterWatch:
-        """Starts to watch the namespace in the background, and returns immediately; see :class:`ClusterWatch`."""
+    def watch(self, *, listener: Optional[Listener] = None) -> ClusterWatch:
+        """Starts to watch the namespace in the background, and returns immediately; see :class:`ClusterWatch`.
+
+        ``listener`` is a :class:`WatchListener`, or a function that receives each view. A member already watches its
+        namespace, so prefer :meth:`ClusterMember.watch` after :meth:`join`.
+        """
+        return self._watch(listener)
+
+    def _watch(self, listener: Optional[Listener] = None, on_node: Optional[NodeObserver] = None) -> ClusterWatch:
         self._connections.require_own_process()
-        watch = ClusterWatch(self._calls, self._reads, self._forget)
-        self._adopt(watch, watch._start)
+        stream = WatchStream(self._calls, self._reads, on_node=on_node)
+
+        def start() -> None:
+            stream.attach(watch)
+            stream.start()
+
+        def stop() -> None:
+            stream.close()
+            self._forget(watch)
+
+        watch = ClusterWatch(stream, listener, stop)
+        self._adopt(watch, start)
         return watch
 
     def nodes(self) -> NodeList:
@@ -268,10 +287,10 @@ class GatewayClient:
         """Returns the gateway's health. This call needs only the client certificate, so the token is not sent."""
         return Health._of(self._reads.read(HEALTH_CHECK, pb.HealthCheckRequest()))
 
-    def remove(self, node_id: int) -> bool:
+    def evict(self, node_id: int) -> bool:
         """Removes a node, regardless of which process registered it, and returns whether the node was registered.
 
-        A node may remove only itself. An operator may remove any node.
+        A node may evict only itself. An operator may evict any node.
         """
         node_id = _arguments.node_id("node_id", node_id)
         request = pb.RemoveNodeRequest(node_id=node_id, explicit_node_id=node_id)
@@ -280,16 +299,15 @@ class GatewayClient:
         reply = self._calls.call(REMOVE_NODE, request)
         return bool(reply.status == "removed")
 
-    def reset_bootstrap(self, reason: str, force: bool = False, epoch: int = 0) -> Revision:
+    def reset_bootstrap(self, reason: str, *, epoch: int, force: bool = False) -> Revision:
         """Starts the next epoch, so that the cluster can be bootstrapped again. Requires an operator certificate.
 
-        If ``force`` is true, the reset happens even while nodes are running. ``epoch`` is the epoch to end, or 0 for
-        the epoch that the gateway currently reports. A repeated request cannot end a second epoch, and fails with the
-        reason EPOCH_MISMATCH.
+        If ``force`` is true, the reset happens even while nodes are running. ``epoch`` is the epoch to end, such as
+        ``stats().revision.epoch``. A repeated call cannot end a second epoch, and fails with the reason EPOCH_MISMATCH.
         """
         reason, force = _arguments.text("reason", reason), _arguments.instance("force", force, bool)
-        epoch = _arguments.integer("epoch", epoch, 0)
-        request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch or self.stats().revision.epoch)
+        epoch = _arguments.integer("epoch", epoch, 1)
+        request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch)
         return Revision._of(self._calls.call(RESET_BOOTSTRAP, request))
 
     def _forget(self, resource: Any) -> None:

@@ -10,7 +10,7 @@ from urllib.parse import quote
 import grpc
 
 from ._backoff import jitter
-from ._credentials import Credentials, Identity, TlsMaterial, Token, Validity
+from ._credentials import Identity, NodeCredentials, TlsMaterial, Token, Validity
 from ._errors import CredentialsError, GatewayError
 from ._hosts import Endpoint, HostAddresses, address
 from ._proxy import channel_options, proxy_for
@@ -124,7 +124,7 @@ class Connection:
 class Connections:
     """Opens connections on demand, using the current content of the credential files. Thread-safe."""
 
-    def __init__(self, targets: List[str], credentials: Credentials, server_name: Optional[str]) -> None:
+    def __init__(self, targets: List[str], credentials: NodeCredentials, server_name: Optional[str]) -> None:
         self._creator_pid = os.getpid()
         self._credentials = credentials
         self._server_name = server_name
@@ -157,7 +157,7 @@ class Connections:
         return list(self._hosts)
 
     @property
-    def credentials(self) -> Credentials:
+    def credentials(self) -> NodeCredentials:
         return self._credentials
 
     @property

@@ -70,7 +70,7 @@ class TlsMaterial:
 
 
 @dataclass(frozen=True)
-class Credentials:
+class NodeCredentials:
     """The paths of a client's four credential files.
 
     The client certificate, its private key and the gateway's CA certificates are in PEM format. The token is a JWT.
@@ -88,8 +88,8 @@ class Credentials:
 
     @classmethod
     def from_directory(
-        cls, directory: Union[str, Path], ca_certificates: Optional[Union[str, Path]] = None
-    ) -> "Credentials":
+        cls, directory: Union[str, Path], *, ca_certificates: Optional[Union[str, Path]] = None
+    ) -> "NodeCredentials":
         """Returns credentials that use ``cert.pem``, ``key.pem``, ``token.jwt`` and ``ca.pem`` in the directory.
 
         If a PEM file is missing, its name in a Kubernetes TLS secret is tried: ``tls.crt``, ``tls.key`` or ``ca.crt``.
@@ -112,7 +112,7 @@ class Credentials:
         standard = (base / "cert.pem", base / "key.pem", base / "token.jwt")
         return base if (self.certificate, self.key, self.token) == standard and current_issue(base) else None
 
-    def _resolved(self) -> "Credentials":
+    def _resolved(self) -> "NodeCredentials":
         """Returns paths that a renewal does not change, which keeps a bound token with its certificate."""
         base = self._enrolled_directory()
         issued = base and current_issue(base)

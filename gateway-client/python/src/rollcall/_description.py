@@ -1,19 +1,49 @@
 """The details that a node registers with."""
 
+import ipaddress
+import re
+import unicodedata
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from . import _arguments
 
+# These are the gateway's fixed limits. The client checks them too, because no caller waits for the reply to an update.
+_MAX_ENTRIES = 64
+_MAX_NAME_LENGTH = 128
+_MAX_VALUE_LENGTH = 1024
+_MAX_METADATA_BYTES = 16 << 10
+# Unassigned code points are left to the gateway, whose version of Unicode may be newer.
+_UNPRINTABLE_CATEGORIES = {"Cc", "Cf", "Co", "Zl", "Zp"}
+_HOST_NAME = re.compile(r"(?=[A-Za-z0-9].{0,252}\Z)[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
+_NUMERIC_HOST = re.compile(r"(.*\.)?([0-9]+|0[xX][0-9A-Fa-f]+)\.?")  # Resolvers treat it as IPv4 (RFC 3696 §2).
+_ZONE = re.compile(r"[A-Za-z0-9._-]{1,32}")
+
 
 @dataclass(frozen=True)
 class NodeDescription:
-    """A node's address, capabilities and metadata. The gateway checks the syntax of the host, and the sizes."""
+    """A node's address, capabilities and metadata."""
 
     address: tuple[str, int]
     capabilities: tuple[str, ...]
     metadata: Mapping[str, str]
     leader_eligible: bool
+
+    def __post_init__(self) -> None:
+        if not _is_connectable(self.address[0]):
+            raise ValueError(
+                f"host: {self.address[0]!r} (expected: a host name or an IP address that other nodes can connect to,"
+                " not a wildcard, multicast or broadcast address)"
+            )
+        _check_size("capabilities", len(self.capabilities), _MAX_ENTRIES, "entries")
+        for capability in self.capabilities:
+            _check_text("capabilities", capability, 1, _MAX_NAME_LENGTH)
+        _check_size("metadata", len(self.metadata), _MAX_ENTRIES, "entries")
+        for key, value in self.metadata.items():
+            _check_text("metadata key", key, 1, _MAX_NAME_LENGTH)
+            _check_text(f"metadata[{key!r}]", value, 0, _MAX_VALUE_LENGTH)
+        size = sum(len((key + value).encode()) for key, value in self.metadata.items())
+        _check_size("metadata", size, _MAX_METADATA_BYTES, "bytes in total")
 
     @classmethod
     def of(cls, address: object, capabilities: object, metadata: object, leader_eligible: object) -> "NodeDescription":
@@ -25,7 +55,7 @@ class NodeDescription:
         # A string is itself a sequence of strings, so it would be split into letters.
         if isinstance(capabilities, (str, bytes)):
             raise TypeError(f"capabilities: {capabilities!r} (expected: a list, such as [{capabilities!r}])")
-        # A mapping would lose its values. It is most likely metadata in the wrong position.
+        # A mapping would lose its values.
         if isinstance(capabilities, Mapping) or not isinstance(capabilities, Iterable):
             raise _arguments.wrong_type("capabilities", capabilities, "a list of str")
         if not (metadata is None or isinstance(metadata, Mapping)):
@@ -39,3 +69,32 @@ class NodeDescription:
             },
             _arguments.instance("leader_eligible", leader_eligible, bool),  # The string "false" would count as true.
         )
+
+
+def _check_size(name: str, size: int, maximum: int, unit: str) -> None:
+    if size > maximum:
+        raise ValueError(f"{name}: {size} {unit} (expected: at most {maximum})")
+
+
+def _check_text(name: str, text: str, minimum: int, maximum: int) -> None:
+    length = len(text.encode("utf-16-le")) // 2  # The gateway counts UTF-16 code units.
+    if not minimum <= length <= maximum:
+        raise ValueError(f"{name}: {length} characters (expected: {minimum} to {maximum})")
+    if not text.isprintable() and not _UNPRINTABLE_CATEGORIES.isdisjoint(map(unicodedata.category, text)):
+        raise ValueError(f"{name} contains a non-printable character (expected: no control or formatting characters)")
+
+
+def _is_connectable(host: str) -> bool:
+    if ":" not in host and not _NUMERIC_HOST.fullmatch(host):
+        return bool(_HOST_NAME.fullmatch(host))
+    literal, has_zone, zone = (host[1:-1] if host.startswith("[") and host.endswith("]") else host).partition("%")
+    try:
+        address = ipaddress.ip_address(literal)
+    except ValueError:
+        return False
+    if has_zone and not (address.version == 6 and address.is_link_local and _ZONE.fullmatch(zone)):
+        return False
+    address = getattr(address, "ipv4_mapped", None) or address
+    if address.version == 4 and (address.packed[0] == 0 or str(address) == "255.255.255.255"):
+        return False
+    return not (address.is_unspecified or address.is_multicast)

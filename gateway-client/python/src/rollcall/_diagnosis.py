@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Iterator, Optional
 
 from ._certificate import parse
-from ._credentials import Credentials, read_ca_certificates, reject_encrypted_key
+from ._credentials import NodeCredentials, read_ca_certificates, reject_encrypted_key
 from ._errors import REVOKED, CredentialsError
 from ._hosts import Endpoint, address
 from ._https import Deadline, connect
@@ -34,7 +34,7 @@ class Fault:
     reason: Optional[str] = None
 
 
-def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional[str]) -> Optional[Fault]:
+def diagnose(endpoint: Endpoint, credentials: NodeCredentials, server_name: Optional[str]) -> Optional[Fault]:
     """Makes a test connection and returns why it failed, or None if TLS works. Blocks for at most five seconds."""
     target, name = endpoint.address, server_name or address(endpoint.target)[0]
     deadline = Deadline(_TIMEOUT, threading.Event())
@@ -78,7 +78,7 @@ def _handshake(endpoint: Endpoint, context: ssl.SSLContext, name: str, deadline:
 
 
 def _verification_fault(
-    e: ssl.SSLCertVerificationError, endpoint: Endpoint, name: str, credentials: Credentials, deadline: Deadline
+    e: ssl.SSLCertVerificationError, endpoint: Endpoint, name: str, credentials: NodeCredentials, deadline: Deadline
 ) -> Fault:
     target = endpoint.address
     if is_name_mismatch(e):
@@ -127,7 +127,7 @@ def _fetch_issuer(endpoint: Endpoint, name: str, deadline: Deadline) -> str:
     return "unknown"
 
 
-def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials, is_authenticated: bool) -> Fault:
+def _alert_fault(e: ssl.SSLError, target: str, credentials: NodeCredentials, is_authenticated: bool) -> Fault:
     reason = (e.reason or str(e)).upper()
     if "CERTIFICATE_REQUIRED" in reason:
         return Fault(f"gateway {target} requires a client certificate, but received none", False)

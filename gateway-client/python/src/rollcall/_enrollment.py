@@ -12,7 +12,7 @@ from typing import Any, Collection, Dict, List, Optional, Sequence, Tuple, Union
 
 from . import _arguments, _node_key
 from ._backoff import jitter, retry_delay
-from ._credentials import Credentials, read_ca_certificates, read_certificates, read_file
+from ._credentials import NodeCredentials, read_ca_certificates, read_certificates, read_file
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._enrollment_port import EnrollmentPort, pinned_ca
 from ._errors import CredentialsError, GatewayError, combine_failures
@@ -32,18 +32,18 @@ _NEEDS_TOKEN = ("not_enrolled", "key_expired")
 def enroll(
     join_token: str,
     directory: Union[str, Path],
+    *,
     kubernetes_token_file: Optional[Union[str, Path]] = None,
     timeout: float = 30.0,
-    *,
     name: Optional[str] = None,
     replace: bool = False,
-) -> Credentials:
+) -> NodeCredentials:
     """Enrolls this node into a directory, and returns credentials that a :class:`GatewayClient` renews automatically.
 
     An application can pass a token at every start. An enrolled directory uses it only if a gateway responds that the
     key is unknown or has expired, and then keeps its key and its identity. The gateway refuses that if either was
     revoked, or another key has the identity. While the gateways are down, an enrolled directory is used with a warning.
-    Credentials from a gateway with another CA, as after a reinstallation, are replaced only if ``replace`` is true.
+    NodeCredentials from a gateway with another CA, as after a reinstallation, are replaced only if ``replace`` is true.
 
     ``name`` labels the machine, and defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
@@ -76,10 +76,10 @@ def enroll(
         identity = "" if issued is None else EnrollmentState.read(issued).identity
         state = EnrollmentState(token.namespace, identity, (), token.addresses, 0, token.id, pod_token)
         _use_token(files, state, token, name or socket.gethostname(), timeout)
-    return Credentials.from_directory(files.path)
+    return NodeCredentials.from_directory(files.path)
 
 
-def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> Credentials:
+def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> NodeCredentials:
     """Like :func:`enroll`, but an ephemeral directory whose id has passed to another machine gets a new key and id.
 
     No administrator can replace an ephemeral key, so this readmits no machine that was meant to be locked out.

@@ -97,7 +97,7 @@ class EnrollmentPort:
                 message = f"gateway {self._target}: {message} ({reason})"
                 if reason == CLOCK_SKEW:
                     return clock_error(message)
-                return GatewayError(message, code, reason, None, is_transient)
+                return GatewayError(message, code, reason=reason, retry_after=None, is_transient=is_transient)
         except (ValueError, KeyError, TypeError, RecursionError):
             pass  # The error comes from the HTTP server's limits, a load balancer or another service.
         if is_transient:

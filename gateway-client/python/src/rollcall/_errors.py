@@ -39,6 +39,7 @@ class GatewayError(Exception):
         self,
         message: str,
         code: str,
+        *,
         reason: Optional[str] = None,
         retry_after: Optional[float] = None,
         is_transient: Optional[bool] = None,
@@ -71,7 +72,7 @@ class GatewayError(Exception):
         label = f"{code} ({reason})" if reason else code
         token_hint = f" (token file: {token})" if (reason or "").startswith("TOKEN_") else ""
         message = f"gateway {target}: {label}{': ' if text else ''}{text}{token_hint}"
-        return cls(message, code, reason, _retry_after(error))
+        return cls(message, code, reason=reason, retry_after=_retry_after(error))
 
 
 class EpochEndedError(Exception):
@@ -99,7 +100,7 @@ class EpochEndedError(Exception):
 
 def clock_error(message: str) -> GatewayError:
     """A wrong clock is transient, because a machine often sets its clock only after its services have started."""
-    return GatewayError(message, "UNAVAILABLE", CLOCK_SKEW)
+    return GatewayError(message, "UNAVAILABLE", reason=CLOCK_SKEW)
 
 
 def cause_of(error: Optional[Exception]) -> str:
@@ -120,7 +121,9 @@ def combine_failures(failures: List[GatewayError]) -> GatewayError:
         reversed(failures), key=lambda e: (e.is_transient, e.retry_after or 0.0, e.code == "DEADLINE_EXCEEDED")
     )
     message = "; ".join(dict.fromkeys(str(failure) for failure in failures))
-    return GatewayError(message, best.code, best.reason, best.retry_after, best.is_transient)
+    return GatewayError(
+        message, best.code, reason=best.reason, retry_after=best.retry_after, is_transient=best.is_transient
+    )
 
 
 def _trailers(error: grpc.RpcError) -> Dict[str, Any]:

@@ -6,7 +6,8 @@ import math
 import threading
 import time
 import warnings
-from typing import Callable, ContextManager, Iterator, Mapping, Optional, TypeVar
+from datetime import datetime
+from typing import Callable, ContextManager, Iterator, Mapping, Optional, Sequence, Tuple, TypeVar
 
 from . import _arguments
 from ._calls import Calls
@@ -21,7 +22,7 @@ from ._session_events import SessionListener, SessionState
 from ._session_loop import SessionLoop
 from ._start_finder import describe_wait, find_start, is_outdated
 from ._waiting import Wait, Wakeups
-from ._watch import ClusterView, ClusterWatch
+from ._watch import ClusterView, ClusterWatch, Listener, WatchStream
 
 _log = logging.getLogger("rollcall")
 _FIRST_LOG_DELAY = 10.0
@@ -59,9 +60,8 @@ class ClusterMember:
     its listener also receives :meth:`SessionListener.epoch_ended`. To start again, leave the old cluster, close the
     member and create a new one.
 
-    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`start`, the two waits,
-    :meth:`report_ready`, :meth:`update_metadata` and :meth:`close` block. The listener may call ``close``, but must not
-    wait in the others.
+    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`start`, the waits,
+    :meth:`report_ready` and :meth:`close` block. The session's listener may call ``close``, but must not wait.
     """
 
     def __init__(
@@ -81,7 +81,7 @@ class ClusterMember:
         self._loop = SessionLoop(calls, node_id, description, listener, on_event=self._on_session_event)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
         self._requester = EpochRequester(calls, self._loop, lambda: self.view)
-        self._watch = ClusterWatch(calls, reads, on_change=self._on_change, max_backlog=0)
+        self._stream = WatchStream(calls, reads, on_change=self._on_change)
         self._lock = threading.Lock()  # Guards the fields below.
         self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
         self._latest: Optional[ClusterStart] = None
@@ -101,9 +101,33 @@ class ClusterMember:
         return self._loop.state
 
     @property
+    def disconnected_since(self) -> Optional[datetime]:
+        """The time at which the current outage began, or None if the gateway is responding."""
+        return self._loop.notifier.disconnected_since
+
+    @property
     def view(self) -> Optional[ClusterView]:
         """The namespace's latest known state, which is kept during an outage, or None if none is known yet."""
-        return self._watch.view
+        return self._stream.status.view
+
+    def wait_for_view(
+        self, condition: Callable[[ClusterView], object], *, timeout: Optional[float] = None
+    ) -> ClusterView:
+        """Like :meth:`ClusterWatch.wait_for_view`, but fails when the session ends.
+
+        The error is then EpochEndedError, or ValueError if the member was closed, replaced or evicted.
+        """
+        return self._wakeups.run(self._wait_for_view(condition, timeout))
+
+    def watch(self, *, listener: Optional[Listener] = None) -> ClusterWatch:
+        """Like :meth:`GatewayClient.watch`, but shares this member's stream instead of opening another one.
+
+        Closing the watch does not affect the member. Closing the member closes the watch.
+        """
+        self._connections.require_own_process()
+        watch = ClusterWatch(self._stream, listener)
+        self._stream.attach(watch)
+        return watch
 
     def start(self) -> ContextManager[ClusterStart]:
         """Calls :meth:`wait_for_start` before a ``with`` block, and :meth:`report_ready` after it.
@@ -134,7 +158,7 @@ class ClusterMember:
         """
         return self._wakeups.run(self._wait_for_end())
 
-    def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
+    def wait_for_start(self, *, timeout: Optional[float] = None) -> ClusterStart:
         """Waits until this node must either bootstrap the cluster or join at least one ready member.
 
         May be called again to get the current members; a node that has been ready is not told to bootstrap again. If
@@ -145,7 +169,7 @@ class ClusterMember:
 
         - GatewayError or CredentialsError if the first registration fails permanently;
         - EpochEndedError if the member has ended with its epoch;
-        - ValueError if the member was closed, replaced or removed;
+        - ValueError if the member was closed, replaced or evicted;
         - OSError if the epoch file cannot be written.
         """
         return self._wakeups.run(self._wait_for_start(timeout))
@@ -163,7 +187,7 @@ class ClusterMember:
         is_other_epoch = registration is not None and registration.revision.epoch != start.epoch
         return not self._has_been_ready and (is_other_epoch or self._reports.is_refused(start))
 
-    def report_ready(self, start: ClusterStart, timeout: Optional[float] = None) -> None:
+    def report_ready(self, start: ClusterStart, *, timeout: Optional[float] = None) -> None:
         """Reports that this node has acted on ``start``, and waits for the gateway's acknowledgment.
 
         The node must not serve before this method returns. If the node has been ready before, according to its epoch
@@ -185,7 +209,7 @@ class ClusterMember:
             raise ValueError(f"node {self.node_id} has never been ready; call report_ready first")
         self._reports.set_unready(not _arguments.instance("is_ready", is_ready, bool))
 
-    def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
+    def report_leader(self, leader_id: int, *, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
 
         The latest report is sent once this node is ready, and again after each registration or if an operator clears
@@ -203,18 +227,15 @@ class ClusterMember:
         self._connections.require_own_process()
         self._reports.withdraw_leader()
 
-    def update_metadata(self, metadata: Mapping[str, str]) -> None:
-        """Replaces the node's metadata, and blocks for one request, which counts toward the node's write rate.
-
-        Raises a transient GatewayError if the node has not registered yet. Other errors are as in
-        :meth:`NodeSession.update`.
-        """
-        if metadata is None:  # The loop would keep the previous metadata.
-            raise _arguments.wrong_type("metadata", metadata, "a dict with str values")
-        self._loop.require_open()
-        if self._loop.latest is None:
-            raise GatewayError(f"node {self.node_id} has not registered yet", "UNAVAILABLE")
-        self._loop.update(None, None, metadata)
+    def update(
+        self,
+        *,
+        address: Optional[Tuple[str, int]] = None,
+        capabilities: Optional[Sequence[str]] = None,
+        metadata: Optional[Mapping[str, str]] = None,
+    ) -> None:
+        """Like :meth:`NodeSession.update`. Never blocks, and may be called before the first registration."""
+        self._loop.update(address, capabilities, metadata)
 
     def close(self) -> None:
         """Ends the session and deregisters the node. Waiting calls fail. Never raises, and keeps the epoch file."""
@@ -222,7 +243,7 @@ class ClusterMember:
             return
         self._loop.close()
         self._wakeups.notify()
-        self._watch.close()
+        self._stream.close()
         self._reports.close()
         self._requester.close()
         self._on_close(self)
@@ -237,8 +258,11 @@ class ClusterMember:
 
     def _start(self) -> None:
         self._reports.start()
-        self._watch._start()
+        self._stream.start()
         self._loop.start_joining()
+
+    def _wait_for_view(self, condition: Callable[[ClusterView], object], timeout: Optional[float]) -> Wait[ClusterView]:
+        return self._stream.wait_for_view(condition, timeout, lambda: self._stream.status, self._require_open)
 
     def _wait_for_end(self) -> Wait[SessionState]:
         self._connections.require_own_process()
@@ -303,7 +327,7 @@ class ClusterMember:
 
     def _remember(self, content: Content) -> None:
         is_bootstrapping = content.state == "bootstrapping"
-        self._stored = ClusterStart(content.epoch, is_bootstrapping, is_restart=True)
+        self._stored = ClusterStart(content.epoch, is_bootstrapping, is_restart=True, members=())
         self._has_been_ready = content.state == "ready"
         # An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
         if not is_bootstrapping:

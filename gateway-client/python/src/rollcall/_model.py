@@ -1,6 +1,7 @@
 """Immutable values that describe a namespace, as reported by the gateway."""
 
-from dataclasses import dataclass
+import enum
+from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Any, Iterable, List, Mapping, Optional, Tuple, Union
 
@@ -34,9 +35,24 @@ class Revision:
         return cls(reply.revision, reply.epoch, reply.registry_id, reply.branch)
 
 
+class NodeStatus(str, enum.Enum):
+    """The status of a node, which equals and prints as its value. OTHER is any status that this client lacks."""
+
+    ACTIVE = "active"
+    SUSPECTED = "suspected"
+    FAILED = "failed"
+    OTHER = "other"
+
+    def __str__(self) -> str:
+        return str(self.value)
+
+
+_STATUSES = {status.value: status for status in NodeStatus}
+
+
 @dataclass(frozen=True)
 class Node:
-    """A registered node. ``status`` is ``active``, ``suspected`` or ``failed``.
+    """A registered node.
 
     ``incarnation`` identifies the node's current session, and ``epoch`` is the epoch in which that session registered.
     ``joining`` is true until the node reports ready; see :class:`ClusterMember`. ``leader_eligible`` is false for a
@@ -47,7 +63,7 @@ class Node:
     id: int
     host: str
     port: int
-    status: str
+    status: NodeStatus
     capabilities: Tuple[str, ...]
     metadata: Mapping[str, str]
     last_seen: datetime
@@ -57,8 +73,8 @@ class Node:
     epoch: int
     joining: bool
     leader_eligible: bool
-    unready: bool = False
-    client_version: Optional[str] = None
+    unready: bool
+    client_version: Optional[str]
 
     @classmethod
     def _of(cls, node: pb.NodeInfo) -> "Node":
@@ -66,7 +82,7 @@ class Node:
             node.node_id,
             node.ip_address,
             node.port,
-            node.status,
+            _STATUSES.get(node.status, NodeStatus.OTHER),
             tuple(node.capabilities),
             dict(node.metadata),
             datetime.fromtimestamp(node.last_seen, timezone.utc),
@@ -111,6 +127,27 @@ class NodeList(List[Node]):
 
 
 @dataclass(frozen=True)
+class LeaderConflict:
+    """Two nodes were reported as the leader of one ``term``, so the cluster may have split (L2).
+
+    The gateway has recorded ``leader_id``, and has refused the report of ``claimant_id`` by the node ``reported_by``.
+    If ``term`` is 0, both nodes keep reporting themselves without a term (L5).
+    """
+
+    term: int
+    leader_id: int
+    claimant_id: int
+    reported_by: int
+
+    @classmethod
+    def _of(cls, state: Union[pb.GetLeaderResponse, pb.LeaderState]) -> "Optional[LeaderConflict]":
+        if not state.HasField("conflict"):
+            return None
+        conflict = state.conflict
+        return cls(conflict.term, conflict.leader_id, conflict.claimant_id, conflict.reported_by)
+
+
+@dataclass(frozen=True)
 class Leadership:
     """The leader that the namespace's nodes have reported to the gateway.
 
@@ -119,7 +156,7 @@ class Leadership:
 
     leader: Optional[Node]
     term: int
-    conflict: Optional[str]
+    conflict: Optional[LeaderConflict]
     revision: Revision
     age: float
 
@@ -128,19 +165,10 @@ class Leadership:
         return cls(
             Node._of(reply.leader) if reply.HasField("leader") else None,
             reply.term,
-            conflict_text(reply.conflict) if reply.HasField("conflict") else None,
+            LeaderConflict._of(reply),
             Revision._of(reply),
             age_of(reply),
         )
-
-
-def conflict_text(conflict: pb.LeaderConflict) -> str:
-    if conflict.term == 0:
-        return f"nodes {conflict.leader_id} and {conflict.claimant_id} both keep reporting themselves as the leader"
-    return (
-        f"node {conflict.reported_by} reported node {conflict.claimant_id} as the leader of term {conflict.term}, but"
-        f" the recorded leader of that term is node {conflict.leader_id}"
-    )
 
 
 def leader_id_of(reply: Union[pb.UpdateLeaderResponse, pb.GetStatsResponse]) -> Optional[int]:
@@ -158,6 +186,7 @@ class LeaderReport:
     leader_id: Optional[int]
     term: int
     message: str
+    revision: Revision
 
 
 @dataclass(frozen=True)
@@ -165,7 +194,7 @@ class Stats:
     """Namespace statistics.
 
     ``leader_id`` is None if there is no leader. ``uptime`` is the gateway uptime in seconds.
-    ``age`` is as in :class:`NodeList`.
+    ``bootstrap_policy`` is ``once`` or ``when-empty``. ``age`` is as in :class:`NodeList`.
     """
 
     total_nodes: int
@@ -175,6 +204,7 @@ class Stats:
     leader_id: Optional[int]
     term: int
     bootstrap_initiated: bool
+    bootstrap_policy: str
     uptime: float
     revision: Revision
     age: float
@@ -189,6 +219,7 @@ class Stats:
             leader_id_of(reply),
             reply.term,
             reply.bootstrap_initiated,
+            reply.bootstrap_policy,
             reply.uptime,
             Revision._of(reply),
             age_of(reply),
@@ -197,12 +228,11 @@ class Stats:
 
 @dataclass(frozen=True)
 class Health:
-    """The result of a health check. ``timestamp`` is the gateway's time. ``age`` is as in :class:`NodeList`."""
+    """The result of a health check. ``time`` is the gateway's time. ``age`` is as in :class:`NodeList`."""
 
     status: str
-    timestamp: datetime
+    time: datetime
     version: str
-    revision: Revision
     age: float
 
     @classmethod
@@ -211,7 +241,6 @@ class Health:
             reply.status,
             datetime.fromtimestamp(reply.timestamp, timezone.utc),
             reply.version,
-            Revision._of(reply),
             age_of(reply),
         )
 
@@ -229,14 +258,18 @@ class Registration:
     node_id: int
     incarnation: int
     is_bootstrap: bool
-    is_new: bool
     leader: Optional[Node]
     members: Tuple[Node, ...]
     term: int
     heartbeat_interval: float
     node_timeout: float
-    message: str
     revision: Revision
+    _is_new: bool = field(repr=False)
+    _message: str = field(repr=False)
+
+    @property
+    def epoch(self) -> int:
+        return self.revision.epoch
 
     @classmethod
     def _of(cls, incarnation: int, reply: pb.RegisterNodeResponse) -> "Registration":
@@ -244,14 +277,14 @@ class Registration:
             reply.node_id,
             incarnation,
             reply.is_bootstrap,
-            reply.status == "registered",
             Node._of(reply.leader) if reply.HasField("leader") else None,
             tuple(Node._list_of(reply.nodes)),
             reply.term,
             reply.heartbeat_interval_ms / 1000 or 30.0,
             reply.node_timeout_ms / 1000 or 300.0,
-            reply.message,
             Revision._of(reply),
+            reply.status == "registered",
+            reply.message,
         )
 
 
@@ -269,4 +302,4 @@ class ClusterStart:
     epoch: int
     is_bootstrap: bool
     is_restart: bool
-    members: Tuple[Node, ...] = ()
+    members: Tuple[Node, ...]

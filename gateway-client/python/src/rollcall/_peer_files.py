@@ -6,7 +6,7 @@ import threading
 from dataclasses import replace
 from typing import Any, NamedTuple, cast
 
-from ._credentials import Credentials, Identity, TlsMaterial, reject_encrypted_key
+from ._credentials import Identity, NodeCredentials, TlsMaterial, reject_encrypted_key
 from ._errors import CredentialsError
 
 _log = logging.getLogger("rollcall")
@@ -25,7 +25,7 @@ class Snapshot(NamedTuple):
 class PeerFiles:
     """The constructor raises CredentialsError. Later, files that cannot be used only cause a warning. Thread-safe."""
 
-    def __init__(self, credentials: Credentials, identity: Identity) -> None:
+    def __init__(self, credentials: NodeCredentials, identity: Identity) -> None:
         self.identity = identity
         self._credentials = _with_bundle(credentials)
         bundle = self._credentials.ca_certificates
@@ -74,5 +74,5 @@ class PeerFiles:
         return Snapshot(material, client, server)
 
 
-def _with_bundle(credentials: Credentials) -> Credentials:
+def _with_bundle(credentials: NodeCredentials) -> NodeCredentials:
     return replace(credentials, ca_certificates=credentials.certificate.with_name("bundle.pem"))

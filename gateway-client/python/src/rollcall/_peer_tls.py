@@ -52,7 +52,7 @@ class PeerTls:
         server = grpc.server(thread_pool, interceptors=[PeerInterceptor(self.node_id), *interceptors], **arguments)
         return server, server.add_secure_port(address, server_credentials(self._files))
 
-    def grpc_channel(self, node_id: int, address: str, options: Sequence[Tuple[str, object]] = ()) -> grpc.Channel:
+    def grpc_channel(self, node_id: int, address: str, *, options: Sequence[Tuple[str, object]] = ()) -> grpc.Channel:
         """Returns a channel to the node at ``host:port``, which the caller must close. ``options`` are grpcio's.
 
         Calls fail with UNAVAILABLE if the server is not that node. After UNAVAILABLE, the next call connects without a

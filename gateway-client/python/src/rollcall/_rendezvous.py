@@ -12,6 +12,7 @@ from typing import Callable, Dict, List, Optional, Tuple, TypeVar, Union
 from ._calls import GET_LEADER
 from ._client import GatewayClient
 from ._errors import CredentialsError, GatewayError
+from ._model import Node
 from ._presence import Peer, Prober, Responder, answer_of
 from ._rounds import (
     FINISHED,
@@ -119,7 +120,7 @@ class Rendezvous:
         self._is_job_finished = False
         self._view: Optional[ClusterView] = None
         self._changed = threading.Event()
-        self._watch = client.watch()
+        self._watch = client._watch(on_node=self._inspect_node)
         self._watcher = threading.Thread(target=self._follow, name="rollcall-rendezvous-watch", daemon=True)
         self._watcher.start()
 
@@ -184,16 +185,18 @@ class Rendezvous:
                 time.sleep(_POLL_INTERVAL)
 
     def _inspect_changes(self) -> None:
-        # A finished agent deregisters immediately, so every change must be inspected, not only the latest view.
-        for change in self._watch:
-            state = AgentState.of(change.node) if change.node and change.node.status == "active" else None
-            if state is not None and (state.job, state.phase) == (self._job.id, FINISHED):
-                self._is_job_finished = True
-            if change.node_id is not None and self._view is not None and change.node_id in self._view.nodes:
-                self._peers.pop(change.node_id, None)  # The node was removed while it had a lease, so it has left.
-            self._view = change.view
+        for view in self._watch:
+            self._view = view
             self._changed.set()
-            self._restore_leader(change.view)
+            self._restore_leader(view)
+
+    def _inspect_node(self, before: Optional[Node], after: Optional[Node]) -> None:
+        # A finished agent deregisters immediately, so every change must be inspected, not only the latest view.
+        state = AgentState.of(after) if after and after.status == "active" else None
+        if state is not None and (state.job, state.phase) == (self._job.id, FINISHED):
+            self._is_job_finished = True
+        if after is None and before is not None and before.is_live:
+            self._peers.pop(before.id, None)  # The node was removed while it had a lease, so it has left.
 
     def _restore_leader(self, view: ClusterView) -> None:
         """The gateway clears the leader when its lease expires (L3), although the round may continue."""
@@ -281,7 +284,7 @@ class Rendezvous:
 
     def _extend_deadline(self) -> None:
         """Restarts ``join_timeout`` while another agent holds a round, unless the view may be stale."""
-        if self._watch.disconnect_reason is None:
+        if self._watch.outage is None:
             self._deadline = self._clock() + self._job.join_timeout
 
     def _confirm(self, announced: Round, view: ClusterView) -> Union[Round, None, _Pending]:
@@ -307,7 +310,9 @@ class Rendezvous:
             self._last_round = state.round
         if state != self._published:
             self._published = None  # A call that fails may still have taken effect.
-            self._session.update(metadata=replace(state, since=self._since, last_round=self._last_round).to_metadata())
+            self._session.update_now(
+                metadata=replace(state, since=self._since, last_round=self._last_round).to_metadata()
+            )
             self._published = state
 
     def _repeat(self, step: Callable[[ClusterView], Union[T, _Pending]]) -> T:
@@ -328,7 +333,7 @@ class Rendezvous:
                 time.sleep(_RETRY_DELAY)
             if not isinstance(result, _Pending):
                 return result
-            outage = self._watch.disconnect_reason
+            outage = self._watch.outage
             missing = result.missing if outage is None else f"the gateway ({outage})"
             if self._clock() >= self._deadline:
                 raise TimeoutError(f"join_timeout has passed, and node {self.node_id} is still waiting for {missing}")

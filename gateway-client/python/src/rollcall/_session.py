@@ -14,7 +14,7 @@ from .v1 import gateway_pb2 as pb
 class NodeSession:
     """A node's registration, kept alive by a background thread. Thread-safe.
 
-    The session ends if another process registers as the same node, or if the node is removed. To form a cluster, use
+    The session ends if another process registers as the same node, or if the node is evicted. To form a cluster, use
     a :class:`ClusterMember` instead.
 
     When the session is used as a context manager, leaving the block closes the session and removes the node.
@@ -66,28 +66,35 @@ class NodeSession:
 
     def update(
         self,
+        *,
         address: Optional[Tuple[str, int]] = None,
         capabilities: Optional[Sequence[str]] = None,
         metadata: Optional[Mapping[str, str]] = None,
-    ) -> Registration:
-        """Updates the node's details and sends them to the gateway. An argument of None leaves that detail unchanged.
+    ) -> None:
+        """Replaces the given details of the node, and keeps the others. Never blocks.
 
-        Raises GatewayError. After a transient failure, the next registration sends the new details, and returns to the
-        last accepted details if the gateway refuses the new ones. After any other failure, or if the details exceed the
-        metadata quota, the previous details are restored.
+        The latest details are sent in the background, and retried during an outage and at the rate limit, so peers may
+        not see every value. If the gateway refuses them, the listener receives :meth:`SessionListener.update_refused`.
+
+        Raises ValueError if the session has ended or the details are invalid. A node may have 64 capabilities, and 64
+        metadata entries with 16 KiB in total. Names have 1 to 128 printable characters, and values at most 1,024.
         """
-        return self._loop.update(address, capabilities, metadata)
+        self._loop.update(address, capabilities, metadata)
 
     def _heartbeat(self) -> bool:
         """Sends a heartbeat immediately, and returns whether it was acknowledged. Raises GatewayError.
 
-        After ``close(remove=False)``, this method still renews the lease, but never registers the node again.
+        After ``_abandon()``, this method still renews the lease, but never registers the node again.
         """
         return self._loop.heartbeat()
 
-    def close(self, remove: bool = True) -> None:
-        """Stops the heartbeats, and removes the node unless ``remove`` is false. Never raises GatewayError."""
-        self._loop.close(_arguments.instance("remove", remove, bool))
+    def close(self) -> None:
+        """Stops the heartbeats and deregisters the node. Discards an unsent update. Never raises GatewayError."""
+        self._loop.close()
+
+    def _abandon(self) -> None:
+        """Stops the heartbeats, but leaves the node registered until its lease expires."""
+        self._loop.close(remove=False)
 
     def __enter__(self) -> "NodeSession":
         return self
@@ -99,6 +106,18 @@ class NodeSession:
 class EligibleSession(NodeSession):
     """A leader-eligible session without the ready step (B6), for :mod:`rollcall.legacy` and torchrun."""
 
+    def update_now(
+        self,
+        address: Optional[Tuple[str, int]] = None,
+        capabilities: Optional[Sequence[str]] = None,
+        metadata: Optional[Mapping[str, str]] = None,
+    ) -> Registration:
+        """Like :meth:`update`, but sends the details once on the calling thread. Raises GatewayError.
+
+        After a transient failure, the session keeps the new details for its next registration or update.
+        """
+        return self._loop.update_now(address, capabilities, metadata)
+
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
         """Reports the leader to the gateway, optionally with the leader's Raft term. Raises GatewayError.
 
@@ -108,7 +127,9 @@ class EligibleSession(NodeSession):
         leader_id, term = _arguments.node_id("leader_id", leader_id), _arguments.term(term)
         request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.incarnation, term=term)
         reply = self._calls.call(UPDATE_LEADER, request)
-        report = LeaderReport(reply.status == "updated", leader_id_of(reply), reply.term, reply.message)
+        report = LeaderReport(
+            reply.status == "updated", leader_id_of(reply), reply.term, reply.message, Revision._of(reply)
+        )
         if report.accepted and term is not None:
             self._loop.member_of_epoch = reply.epoch
         return report

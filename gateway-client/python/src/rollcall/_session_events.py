@@ -12,25 +12,30 @@ from . import _arguments
 from ._backoff import Failure
 from ._connections import Connections
 from ._credentials import Validity
-from ._errors import cause_of
+from ._errors import GatewayError, cause_of
 from ._model import Registration
 
 _log = logging.getLogger("rollcall")
 
 
 class SessionState(enum.Enum):
-    """The state of a session. REPLACED, REMOVED, EPOCH_ENDED and CLOSED are terminal."""
+    """The state of a session. REPLACED, EVICTED, EPOCH_ENDED and CLOSED are terminal.
+
+    DISCONNECTED means that the node was registered when the gateway last responded, but that heartbeats now fail.
+    REJOINING means that the node has no valid registration. In both states, the session keeps retrying.
+    """
 
     REGISTERED = "registered"
+    DISCONNECTED = "disconnected"
     REJOINING = "rejoining"
     REPLACED = "replaced"
-    REMOVED = "removed"
+    EVICTED = "evicted"
     EPOCH_ENDED = "epoch_ended"
     CLOSED = "closed"
 
     @property
     def is_terminal(self) -> bool:
-        return self not in (SessionState.REGISTERED, SessionState.REJOINING)
+        return self not in (SessionState.REGISTERED, SessionState.DISCONNECTED, SessionState.REJOINING)
 
 
 class SessionListener:
@@ -49,14 +54,27 @@ class SessionListener:
         An update is reported only if it has registered the node again, so this method may call ``update``.
         """
 
-    def connection_lost(self, cause: Failure) -> None:
-        """Called when a call to the gateway fails. The session keeps retrying.
+    def lease_lost(self) -> None:
+        """Called when the gateway states that the session has expired or is unknown. The node then registers again.
+
+        Peers may have treated the node as failed. No local timer causes this event, because an outage of the gateway
+        does not count against a lease (T4). A node that is cut off therefore receives it only after it has reconnected.
+        """
+
+    def outage(self, cause: Failure) -> None:
+        """Called when a heartbeat or a registration fails. The session keeps retrying.
 
         During an outage, this method is called only once for each distinct error.
         """
 
-    def connection_restored(self) -> None:
+    def recovered(self) -> None:
         """Called when the gateway responds again after an outage."""
+
+    def update_refused(self, cause: GatewayError) -> None:
+        """Called when the gateway has refused the details of an update, for example because of ``quota-metadata``.
+
+        The node returns to the last accepted details, unless a newer update is waiting.
+        """
 
     def credentials_expire_soon(self, path: str, expires_at: datetime) -> None:
         """Called when the client certificate or the token is about to expire.
@@ -67,7 +85,7 @@ class SessionListener:
     def replaced(self) -> None:
         """Called when another process has registered as this node. This process must stop acting as the node."""
 
-    def removed(self) -> None:
+    def evicted(self) -> None:
         """Called when an operator has evicted or revoked the node."""
 
     def epoch_ended(self) -> None:
@@ -79,14 +97,7 @@ class SessionListener:
 
 def checked_listener(listener: Optional[SessionListener]) -> SessionListener:
     """Returns the listener, or a listener that does nothing for None. Raises TypeError if it cannot be called."""
-    if listener is None:
-        return SessionListener()
-    names = [name for name in vars(SessionListener) if not name.startswith("_")]
-    if isinstance(listener, type) or not all(hasattr(listener, name) for name in names):
-        raise _arguments.wrong_type("listener", listener, "an instance of a subclass of SessionListener")
-    for name in names:
-        _arguments.callback(f"listener.{name}", getattr(listener, name))
-    return listener
+    return SessionListener() if listener is None else _arguments.listener(listener, SessionListener)
 
 
 class SessionNotifier:
@@ -112,11 +123,19 @@ class SessionNotifier:
     def registered(self, registration: Registration) -> None:
         self._notify(lambda: self._listener.registered(registration))
 
+    def lease_lost(self) -> None:
+        _log.warning("Node %s has lost its lease", self._node_id)
+        self._notify(self._listener.lease_lost)
+
+    def update_refused(self, cause: GatewayError) -> None:
+        _log.warning("The gateway refused an update of node %s, so the update is discarded: %s", self._node_id, cause)
+        self._notify(lambda: self._listener.update_refused(cause))
+
     def session_ended(self, state: SessionState) -> None:
         _log.warning("The session of node %s has ended with state %s", self._node_id, state.value)
         callbacks = {
             SessionState.REPLACED: self._listener.replaced,
-            SessionState.REMOVED: self._listener.removed,
+            SessionState.EVICTED: self._listener.evicted,
             SessionState.EPOCH_ENDED: self._listener.epoch_ended,
         }
         self._notify(callbacks[state])
@@ -128,7 +147,7 @@ class SessionNotifier:
         if cause_of(cause) not in self._reported_errors:
             self._reported_errors.add(cause_of(cause))
             _log.warning("A call from node %s to the gateway failed; retrying: %s", self._node_id, cause)
-            self._notify(lambda: self._listener.connection_lost(cause))
+            self._notify(lambda: self._listener.outage(cause))
 
     def record_response(self) -> None:
         self.last_response_at = time.time()
@@ -136,7 +155,7 @@ class SessionNotifier:
             self._reported_errors.clear()
             self.outage = self.disconnected_since = None
             _log.info("Node %s has reconnected to the gateway", self._node_id)
-            self._notify(self._listener.connection_restored)
+            self._notify(self._listener.recovered)
 
     def warn_about_expiry(self, connections: Connections) -> None:
         current = (connections.certificate_validity, connections.token.validity())

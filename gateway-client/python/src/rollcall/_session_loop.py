@@ -6,15 +6,18 @@ import logging
 import secrets
 import threading
 import time
+from collections import deque
 from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
 
 from ._backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
 from ._description import NodeDescription
+from ._details import Details, refuses_details
 from ._errors import REVOKED, CredentialsError, GatewayError
 from ._heartbeats import HeartbeatSender
 from ._model import Registration, Revision
 from ._session_events import SessionListener, SessionNotifier, SessionState
+from ._worker import Worker
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -25,6 +28,9 @@ _CLEANUP_TIMEOUT = 2.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
+# The seconds between updates once they have reached a rate limit. This leaves half of a node's default write rate to
+# its ready and leader reports.
+_THROTTLED_UPDATE_INTERVAL = 2.0
 
 # Read at import time, because an upgrade of the installed package does not change the code of a running process.
 try:
@@ -43,8 +49,11 @@ class SessionLoop:
         REGISTERED → REJOINING    a heartbeat returns a higher epoch, or the reason EXPIRED, UNKNOWN or RESET
         REGISTERED → EPOCH_ENDED  the session of a member was reset
         REGISTERED → REPLACED     another process has registered as the node
-        REGISTERED → REMOVED      the node was removed
-        (any)      → REMOVED      the gateway refuses the node's current certificate as revoked
+        REGISTERED → EVICTED      the node was evicted
+        (any)      → EVICTED      the gateway refuses the node's current certificate as revoked
+
+    Updates are sent by a second thread, so that a slow write delays no heartbeat. That thread never changes the state
+    or calls the listener, but leaves its results to the next heartbeat.
 
     ``on_event`` is called before each callback of the listener, and ``on_end`` when the loop has stopped.
     """
@@ -69,8 +78,10 @@ class SessionLoop:
         """The most recent successful registration, or None before the first one."""
         self.latest_revision: Optional[Revision] = None
         self._calls = calls
-        self._description = description
-        self._accepted_description = description  # Differs from _description after an update failed transiently.
+        self._details = Details(description)
+        self._updater = Worker(f"rollcall-update-{node_id}", self._send_update)
+        self._update_replies: deque[Registration] = deque()
+        self._is_throttled = False
         self._is_joining = False
         self._on_end = on_end
         self._connected_since = 0.0
@@ -89,10 +100,13 @@ class SessionLoop:
         # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
         self._seen_epochs: Dict[str, int] = {}
         self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
+        # Prevents an update from overtaking a later registration. Never acquire _call_lock while holding this lock.
+        self._register_lock = threading.RLock()
 
     @property
     def state(self) -> SessionState:
-        return self._state
+        state = self._state
+        return SessionState.DISCONNECTED if state is SessionState.REGISTERED and self.notifier.outage else state
 
     @property
     def registration(self) -> Registration:
@@ -102,8 +116,7 @@ class SessionLoop:
     @property
     def connected_for(self) -> float:
         """The seconds for which the session has been registered without a failed heartbeat."""
-        is_connected = self._state is SessionState.REGISTERED and self.notifier.outage is None
-        return time.monotonic() - self._connected_since if is_connected else 0.0
+        return time.monotonic() - self._connected_since if self.state is SessionState.REGISTERED else 0.0
 
     @property
     def heartbeat_interval(self) -> float:
@@ -172,37 +185,73 @@ class SessionLoop:
         address: Optional[Tuple[str, int]],
         capabilities: Optional[Sequence[str]],
         metadata: Optional[Mapping[str, str]],
+    ) -> None:
+        self._calls.connections.require_own_process()
+        self.require_open()
+        self._details.change(address, capabilities, metadata)
+        self._updater.start()
+        self._updater.wake()
+
+    def _send_update(self) -> Optional[float]:
+        """The updater's task. During an outage, it sends nothing until a heartbeat has succeeded."""
+        with self._register_lock:
+            if self.state is not SessionState.REGISTERED or not self._details.is_pending:
+                self._is_throttled = False
+                return None
+            try:
+                self._update_replies.append(self._send_registration(self._calls.timeout, self.registration.incarnation))
+            except GatewayError as e:
+                if e.code == "FAILED_PRECONDITION":
+                    self.send_heartbeat_soon()  # The response states why the session has ended.
+                if not self._details.has_alternative_after(e):
+                    self._is_throttled |= e.code == "RESOURCE_EXHAUSTED"
+                    raise
+        self.send_heartbeat_soon()  # The gateway ignores a broken stream unless it carried the latest renewal.
+        return _THROTTLED_UPDATE_INTERVAL if self._is_throttled else None
+
+    def update_now(
+        self,
+        address: Optional[Tuple[str, int]],
+        capabilities: Optional[Sequence[str]],
+        metadata: Optional[Mapping[str, str]],
     ) -> Registration:
         self._calls.connections.require_own_process()
         with self._call_lock:
             self.require_open()
-            previous = self._description
-            self._description = NodeDescription.of(
-                previous.address if address is None else address,
-                previous.capabilities if capabilities is None else capabilities,
-                previous.metadata if metadata is None else metadata,
-                previous.leader_eligible,
-            )
+            previous = self._details.latest
+            self._details.change(address, capabilities, metadata)
             try:
-                updated = self._send_registration(self._calls.timeout)
-            except BaseException as e:
-                if not (isinstance(e, GatewayError) and e.is_transient) or _refuses_description(e):
-                    self._description = previous
-                if isinstance(e, GatewayError) and e.reason == "EPOCH_ENDED":
+                updated = self._send_registration(self._calls.timeout, self.incarnation)
+            except GatewayError as e:
+                if e.reason == "SESSION_ENDED":
+                    self._send_heartbeat()  # After an expiry, this registers the node again with the new details.
+                    if self._state is SessionState.REGISTERED and not self._details.refusals:
+                        return self.registration
+                if not (e.is_transient or refuses_details(e)):
+                    self._details.latest = previous
+                if e.reason == "EPOCH_ENDED":
                     self._schedule(0.0)  # The heartbeat detects the new epoch, and ends the session.
                 raise
-            # The gateway counts an update as a registration in the current epoch. If the update has received the
-            # bootstrap grant, the session continues, because a new session would lose the grant.
-            if updated.revision.epoch > self.registration.revision.epoch and not updated.is_bootstrap:
-                # A new epoch has begun. Send a heartbeat now; its response will make the session register again.
-                self._schedule(0.0)
-            elif self._state is SessionState.REGISTERED and _continues(self.registration, updated):
-                self.latest = updated
-                self._on_response()
-                self.send_heartbeat_soon()  # The gateway ignores a broken stream unless it carried the latest renewal.
-            else:
-                self._on_registered(updated)
+            self._on_updated(updated)
+            self._on_response()
+            self.send_heartbeat_soon()
         return updated
+
+    def _on_updated(self, updated: Registration) -> None:
+        """Handles an update that the gateway has counted as a registration, as it does in a new epoch or registry."""
+        known = self.registration
+        if updated.incarnation != self.incarnation:
+            return
+        # In a new epoch, the next heartbeat starts a new session, unless that would lose the bootstrap grant.
+        if updated.epoch > known.epoch and not updated.is_bootstrap:
+            return
+        is_registered = self._state is SessionState.REGISTERED
+        was_unknown = updated._is_new or updated.revision.registry_id != known.revision.registry_id
+        has_new_grant = updated.is_bootstrap and not known.is_bootstrap
+        if is_registered and was_unknown:
+            self.notifier.lease_lost()
+        if not is_registered or was_unknown or has_new_grant or updated.epoch != known.epoch:
+            self._on_registered(updated)
 
     def heartbeat(self) -> bool:
         self._calls.connections.require_own_process()
@@ -233,6 +282,7 @@ class SessionLoop:
         if self._thread.is_alive() and self._thread is not threading.current_thread():
             # Wait for the thread before removing the node, because a registration in flight could add the node again.
             self._thread.join()
+        self._updater.close()
         if was_open and remove:
             self._leave(self.incarnation, self._calls.timeout)
         self._on_end()
@@ -252,6 +302,7 @@ class SessionLoop:
         finally:
             self._calls.remove_observer(self._on_revision)
             self._heartbeats.close()
+            self._updater.close()
             if self._state is not SessionState.CLOSED:
                 self._on_end()
 
@@ -286,13 +337,15 @@ class SessionLoop:
         except (GatewayError, CredentialsError) as e:
             if self._is_revoked(e, stamp):
                 _log.error("Node %s was revoked: %s", self.node_id, e)
-                self._end(SessionState.REMOVED)
+                self._end(SessionState.EVICTED)
             elif not self._state.is_terminal:
                 self._on_failure(e, stamp)
         except Exception:  # pylint: disable=broad-except
             if not self._state.is_terminal:
                 _log.exception("Unexpected error in the session of node %s; the session continues", self.node_id)
                 self._schedule(self.heartbeat_interval)
+        while self._details.refusals and not self._state.is_terminal:
+            self.notifier.update_refused(self._details.refusals.popleft())
 
     def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
         """A new node has nothing to stop, and receives the refusal as an exception instead.
@@ -313,14 +366,20 @@ class SessionLoop:
         self._on_response()
         if reply.status != "acknowledged":
             if not self._end_if_final(reply.ended):
-                self._register_again()
+                self._register_again(has_lost_lease=reply.ended in (pb.SESSION_END_EXPIRED, pb.SESSION_END_UNKNOWN))
             return False
+        if reply.epoch > self.registration.epoch:
+            with self._register_lock:
+                pass  # An update in flight may have received the new epoch's grant, so wait for its reply.
+        while self._update_replies:
+            self._on_updated(self._update_replies.popleft())
         self._follow_timing(reply)
         if reply.epoch > self.registration.revision.epoch:
-            self._register_again()
+            self._register_again(has_lost_lease=False)
         else:
             self._awaits_first_heartbeat = False
             self._schedule_heartbeat()
+            self._updater.wake()
         return True
 
     def _follow_timing(self, reply: pb.HeartbeatResponse) -> None:
@@ -335,7 +394,7 @@ class SessionLoop:
         if cause == pb.SESSION_END_REPLACED:
             self._end(SessionState.REPLACED)
         elif cause == pb.SESSION_END_REMOVED:
-            self._end(SessionState.REMOVED)
+            self._end(SessionState.EVICTED)
         elif cause == pb.SESSION_END_RESET and self.member_of_epoch != 0:
             # RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
             self._end(SessionState.EPOCH_ENDED)
@@ -345,9 +404,12 @@ class SessionLoop:
         if self._transition_to(state):
             self.notifier.session_ended(state)
 
-    def _register_again(self) -> None:
+    def _register_again(self, has_lost_lease: bool) -> None:
+        was_registered = self._state is SessionState.REGISTERED
         self._renew_incarnation()
-        if self._transition_to(SessionState.REJOINING):
+        if self._transition_to(SessionState.REJOINING) and was_registered and has_lost_lease:
+            self.notifier.lease_lost()
+        if not self._state.is_terminal:  # The listener may have closed the session.
             _log.info("The registration of node %s is no longer valid; registering again", self.node_id)
             self._rejoin()
 
@@ -373,39 +435,37 @@ class SessionLoop:
         try:
             return self._register(self._call_timeout())
         except GatewayError as e:
-            if not _refuses_description(e) or self._description == self._accepted_description:
+            if not self._details.has_alternative_after(e):
                 raise
-            _log.warning("The update of node %s was refused; using the previous details: %s", self.node_id, e)
-            self._description = self._accepted_description
             return self._register(self._call_timeout())
 
     def _register(self, timeout: float) -> Registration:
         try:
-            return self._send_registration(timeout)
+            return self._send_registration(timeout, self.incarnation)
         except GatewayError as e:
             if e.code == "FAILED_PRECONDITION" and e.reason not in ("EPOCH_ENDED", "EPOCH_UNKNOWN"):
                 return self._resolve_in_doubt(e, timeout)
             raise
 
-    def _send_registration(self, timeout: float) -> Registration:
-        is_joining = self._is_joining
-        request = pb.RegisterNodeRequest(
-            node_id=self.node_id,
-            ip_address=self._description.address[0],
-            port=self._description.address[1],
-            capabilities=self._description.capabilities,
-            metadata=self._description.metadata,
-            incarnation=self.incarnation,
-            has_disk=self.has_disk,
-            member_of_epoch=self.member_of_epoch,
-            joining=is_joining,
-            unready=self.is_unready and not is_joining,
-            leader_ineligible=not self._description.leader_eligible,
-            client_version=_VERSION,
-        )
-        reply = self._calls.call(REGISTER_NODE, request, timeout)
-        self._accepted_description = self._description
-        return Registration._of(request.incarnation, reply)
+    def _send_registration(self, timeout: float, incarnation: int) -> Registration:
+        with self._register_lock, self._details.sending() as description:
+            is_joining = self._is_joining
+            request = pb.RegisterNodeRequest(
+                node_id=self.node_id,
+                ip_address=description.address[0],
+                port=description.address[1],
+                capabilities=description.capabilities,
+                metadata=description.metadata,
+                incarnation=incarnation,
+                has_disk=self.has_disk,
+                member_of_epoch=self.member_of_epoch,
+                joining=is_joining,
+                unready=self.is_unready and not is_joining,
+                leader_ineligible=not description.leader_eligible,
+                client_version=_VERSION,
+            )
+            reply = self._calls.call(REGISTER_NODE, request, timeout)
+        return Registration._of(incarnation, reply)
 
     def _resolve_in_doubt(self, refusal: GatewayError, timeout: float) -> Registration:
         """Handles the case in which a registration's reply was lost, and the gateway then refused the retry.
@@ -418,7 +478,7 @@ class SessionLoop:
         if self._end_if_final(reply.ended):
             raise refusal
         self._renew_incarnation()
-        return self._send_registration(timeout)
+        return self._send_registration(timeout, self.incarnation)
 
     def _heartbeat_request(self) -> pb.HeartbeatRequest:
         return pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation)
@@ -430,6 +490,7 @@ class SessionLoop:
         if not self._transition_to(SessionState.REGISTERED):
             return
         self._on_response()
+        self._updater.wake()
         self.notifier.registered(registration)
         # The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
         # first heartbeat, so that gateways with different registries cannot cause a busy loop.
@@ -527,19 +588,6 @@ def _may_have_been_applied(error: BaseException) -> bool:
     if isinstance(error, GatewayError):
         return error.is_transient and error.code in ("UNAVAILABLE", "DEADLINE_EXCEEDED")
     return not isinstance(error, CredentialsError)
-
-
-def _continues(previous: Registration, updated: Registration) -> bool:
-    """Returns whether an update has changed only the node's details."""
-    has_new_grant = updated.is_bootstrap and not previous.is_bootstrap
-    return updated.revision.epoch == previous.revision.epoch and not (updated.is_new or has_new_grant)
-
-
-def _refuses_description(error: BaseException) -> bool:
-    """Returns whether the gateway refused a registration because of the node's address, capabilities or metadata."""
-    return isinstance(error, GatewayError) and (
-        error.code == "INVALID_ARGUMENT" or error.reason in ("TOO_MUCH_METADATA", "MEMORY_BUDGET_EXHAUSTED")
-    )
 
 
 def _fresh_incarnation() -> int:

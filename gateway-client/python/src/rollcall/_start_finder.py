@@ -14,7 +14,7 @@ def find_start(registration: Registration, view: Optional[ClusterView], is_ready
         return None
     epoch = registration.revision.epoch
     if registration.is_bootstrap and not is_ready:
-        return ClusterStart(epoch, is_bootstrap=True, is_restart=False)
+        return ClusterStart(epoch, is_bootstrap=True, is_restart=False, members=())
     members = tuple(node for node in view.ready_members if node.id != registration.node_id) if view else ()
     return ClusterStart(epoch, is_bootstrap=False, is_restart=False, members=members) if members else None
 
@@ -33,7 +33,7 @@ def is_stalled(registration: Registration, view: ClusterView) -> bool:
     node = view.all_nodes[registration.node_id]
     if not (node.joining and node.leader_eligible):
         return False
-    if view.is_bootstrapped:
+    if view.bootstrap_confirmed:
         return not view.ready_members
     holder = None if view.bootstrap_node_id is None else view.all_nodes.get(view.bootstrap_node_id)
     return holder is not None and holder.status == "suspected"
@@ -47,7 +47,7 @@ def _includes(view: ClusterView, registration: Registration) -> bool:
 
 def describe_wait(view: ClusterView) -> str:
     """Completes the sentence "The node is waiting for"."""
-    if not view.is_bootstrapped:
+    if not view.bootstrap_confirmed:
         holder = "a node" if view.bootstrap_node_id is None else f"node {view.bootstrap_node_id}"
         return f"{holder} to bootstrap the cluster"
     return f"a ready member of epoch {view.epoch}"

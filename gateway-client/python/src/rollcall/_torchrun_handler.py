@@ -157,7 +157,7 @@ def _client_of(parameters: RendezvousParameters, timeout: float) -> GatewayClien
             " ROLLCALL_CREDENTIALS"
         )
     targets = [target.strip() for target in parameters.endpoint.split(",")] if parameters.endpoint else None
-    return GatewayClient(targets, credentials, parameters.get("server_name"))
+    return GatewayClient(targets, credentials, server_name=parameters.get("server_name"))
 
 
 @contextlib.contextmanager

@@ -1,4 +1,4 @@
-"""Watches a namespace: maintains an up-to-date view of it, and yields each change."""
+"""Watches a namespace: maintains an up-to-date view of it, and passes that view to the application."""
 
 import functools
 import itertools
@@ -8,8 +8,7 @@ import threading
 import time
 from collections import deque
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta, timezone
-from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
+from typing import Any, Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Tuple, Union
 
 import grpc
 
@@ -19,7 +18,7 @@ from ._calls import Calls
 from ._connections import Connection
 from ._errors import CredentialsError, GatewayError
 from ._freshness import GatewayState, set_not_before
-from ._model import Node, Revision, age_of, conflict_text
+from ._model import LeaderConflict, Node, Revision, age_of
 from ._reads import Reads
 from ._waiting import Wait, Wakeups
 from .v1 import gateway_pb2 as pb
@@ -28,6 +27,9 @@ _log = logging.getLogger("rollcall")
 _MAX_BACKOFF = 10.0
 _MAX_BACKLOG = 1000
 
+NodeObserver = Callable[[Optional[Node], Optional[Node]], None]
+"""Receives a node's entry before and after one change. None means that the node is not listed."""
+
 
 @dataclass(frozen=True)
 class ClusterView:
@@ -35,20 +37,18 @@ class ClusterView:
 
     ``nodes`` holds the live nodes. ``all_nodes`` also holds failed nodes that the gateway has not removed yet.
 
-    ``leader_id`` and ``bootstrap_node_id`` are None if there is no such node. ``is_bootstrapped`` is true once the
-    choice of bootstrap node (the node that creates the cluster) is final in the current ``epoch``. ``confirmed_at`` is
-    the time at which this state was last known to be current.
+    ``leader_id`` and ``bootstrap_node_id`` are None if there is no such node. ``bootstrap_confirmed`` is true once
+    the choice of bootstrap node (the node that creates the cluster) is final in the current ``epoch``.
     """
 
     all_nodes: Mapping[int, Node]
     leader_id: Optional[int]
     term: int
-    conflict: Optional[str]
+    conflict: Optional[LeaderConflict]
     bootstrap_node_id: Optional[int]
-    is_bootstrapped: bool
+    bootstrap_confirmed: bool
     epoch: int
     revision: Revision
-    confirmed_at: datetime
 
     @functools.cached_property
     def nodes(self) -> Mapping[int, Node]:
@@ -62,7 +62,7 @@ class ClusterView:
         These are the leader-eligible nodes of the current epoch that are ready and not suspected. There are none until
         the bootstrap is confirmed.
         """
-        if not self.is_bootstrapped:
+        if not self.bootstrap_confirmed:
             return ()
         return tuple(
             node
@@ -77,101 +77,122 @@ class ClusterView:
     def leader(self) -> Optional[Node]:
         return None if self.leader_id is None else self.nodes.get(self.leader_id)
 
-    @property
-    def age(self) -> float:
-        """The time in seconds since this view was last known to be current.
 
-        An age of more than 30 seconds suggests that the gateway is unreachable or has lost contact with etcd.
-        """
-        return (datetime.now(timezone.utc) - self.confirmed_at).total_seconds()
+class WatchListener:
+    """Receives the events of a :class:`ClusterWatch`, in order, on a thread that belongs to that watch.
 
-
-@dataclass(frozen=True)
-class Change:
-    """A change to the namespace.
-
-    ``kind`` is one of "snapshot", "node", "removed", "leader" or "bootstrap". If the kind is "node", the field ``node``
-    holds the node that joined, changed or failed. If the kind is "removed", ``node_id`` identifies the removed node.
-    ``view`` is the state after the change.
+    A slow callback delays neither the watch's ``view`` nor heartbeats. A listener that is more than 1,000 events behind
+    skips the oldest ones. Anything that a callback raises, including SystemExit, is logged and then ignored.
     """
 
-    kind: str
-    view: ClusterView
-    node: Optional[Node] = None
-    node_id: Optional[int] = None
+    def view_changed(self, view: ClusterView) -> None:
+        """Called with the current view, and then once for each message from the gateway that changes it.
+
+        One message can carry many changes, so derive a peer list from the whole view each time.
+        """
+
+    def outage(self, cause: Failure) -> None:
+        """Called once per outage, and again if a transient failure becomes permanent. The watch keeps retrying."""
+
+    def recovered(self) -> None:
+        """Called when the gateway responds again after an outage."""
+
+    def staleness_changed(self, age: float) -> None:
+        """Called with the state's age in seconds when the gateway has lost etcd (R2), and with 0 when it is current."""
 
 
-class _GapError(Exception):
-    """The watch stream skipped a revision or is otherwise inconsistent, so a new snapshot is needed."""
+Listener = Union[WatchListener, Callable[[ClusterView], object]]
+
+
+class _FunctionListener(WatchListener):
+    def __init__(self, function: Any) -> None:
+        _arguments.callback("listener", function)
+        self._function = function
+
+    def view_changed(self, view: ClusterView) -> None:
+        self._function(view)
+
+
+class _Status(NamedTuple):
+    """The state of a stream. A listener's events are the differences between successive values."""
+
+    view: Optional[ClusterView] = None
+    confirmed_at: float = 0.0  # The time.monotonic value at which the view was last known to be current.
+    staleness: float = 0.0
+    outage: Optional[Failure] = None
+
+    @property
+    def refusal(self) -> Optional[Failure]:
+        return self.outage if self.outage is not None and needs_intervention(self.outage) else None
 
 
 class ClusterWatch:
-    """Keeps a view of a namespace up to date on a background thread, until :meth:`close`. Thread-safe.
+    """Keeps a view of a namespace up to date in the background, until :meth:`close`. Thread-safe.
 
-    Read :attr:`view`, call :meth:`wait_for`, or iterate over the changes. Iteration starts with a snapshot, blocks
-    until the next change, and stops when the watch is closed. Each change is delivered once, so a second loop continues
-    where the first one stopped. A new snapshot replaces the missed changes if more than 1,000 are waiting for the
-    iteration, or if the gateway no longer retains them after an outage. Like :meth:`wait_for`, iteration raises a
-    permanent failure that precedes the first snapshot.
+    Read :attr:`view`, call :meth:`wait_for_view`, pass a listener, or iterate. Each loop starts with the current view,
+    blocks until there is a newer one, and stops when the watch is closed. A slow loop skips to the latest view. Like
+    :meth:`wait_for_view`, iteration raises a permanent failure that precedes the first view.
     """
 
     def __init__(
-        self,
-        calls: Calls,
-        reads: Reads,
-        on_close: Callable[["ClusterWatch"], None] = lambda _: None,
-        on_change: Callable[[], None] = lambda: None,
-        max_backlog: int = _MAX_BACKLOG,
+        self, stream: "WatchStream", listener: Optional[Listener], on_close: Callable[[], None] = lambda: None
     ) -> None:
-        self._calls = calls
-        self._reads = reads
+        self._stream = stream
         self._on_close = on_close
-        self._on_change = on_change
-        self._max_backlog = max_backlog
-        self._thread = threading.Thread(target=self._follow, name="rollcall-watch", daemon=True)
         self._wakeups = Wakeups()
-        self._closed = threading.Event()
-        self._disconnect_reason: Optional[str] = None
-        self._refusal: Optional[Failure] = None  # The latest failure, if it needs intervention.
-        self._lock = threading.RLock()  # Guards the fields below. A signal handler may call close() while it is held.
-        self._stream: Any = None
-        self._view: Optional[ClusterView] = None
-        # The changes that the iteration has not delivered. None after an overflow, until a snapshot is delivered.
-        self._backlog: Optional[deque[Change]] = deque()
+        self._status = _Status()
+        self._is_closed = False
+        self._backlog: deque[_Status] = deque(maxlen=0 if listener is None else _MAX_BACKLOG)
+        self._thread: Optional[threading.Thread] = None
+        if listener is not None:
+            is_object = hasattr(listener, "view_changed")
+            checked = _arguments.listener(listener, WatchListener) if is_object else _FunctionListener(listener)
+            self._thread = threading.Thread(target=self._deliver, args=[checked], name="rollcall-listener", daemon=True)
 
     @property
     def view(self) -> Optional[ClusterView]:
-        """The latest view, or None before the first snapshot. The view remains readable during an outage."""
-        return self._view
+        """The latest view, or None before the first one. The view remains readable during an outage."""
+        return self._status.view
 
     @property
-    def disconnect_reason(self) -> Optional[str]:
-        """The reason why the watch is currently disconnected, or None if it is connected."""
-        return "the watch is closed" if self._closed.is_set() else self._disconnect_reason
+    def age(self) -> Optional[float]:
+        """The seconds since the view was last known to be current, on the monotonic clock, or None without a view.
 
-    def wait_for(self, predicate: Callable[[ClusterView], object], timeout: Optional[float] = None) -> ClusterView:
-        """Waits until the predicate is true for the latest view, and returns that view.
+        An age of more than 30 seconds suggests that the gateway is unreachable or has lost contact with etcd.
+        """
+        status = self._status
+        return None if status.view is None else time.monotonic() - status.confirmed_at
 
-        The predicate runs on the calling thread, and may miss a state that lasts only briefly. The wait continues
-        during an outage, and does not consume the changes that iteration delivers.
+    @property
+    def outage(self) -> Optional[Failure]:
+        """The latest failure of the current outage, or None if there is no outage."""
+        return self._status.outage
+
+    def wait_for_view(
+        self, condition: Callable[[ClusterView], object], *, timeout: Optional[float] = None
+    ) -> ClusterView:
+        """Waits until the condition is true for the latest view, and returns that view.
+
+        The condition runs on the calling thread, and may miss a state that lasts only briefly. The wait continues
+        during an outage.
 
         Raises TimeoutError after ``timeout`` seconds, and ValueError if the watch is closed. Raises GatewayError or
         CredentialsError if there is no view yet and the failure is permanent, such as refused credentials.
         """
-        return self._wakeups.run(self._wait_for(predicate, timeout))
+        return self._wakeups.run(self._wait_for_view(condition, timeout))
 
     def close(self) -> None:
-        if self._calls.connections.is_inherited:
+        """Stops the watch. Waits for a running callback of its listener, unless the caller is itself a listener."""
+        if self._stream.connections.is_inherited:
             return
-        self._closed.set()
+        self._is_closed = True
         self._wakeups.notify()
-        with self._lock:
-            stream = self._stream
-        if stream is not None:
-            stream.cancel()
-        if self._thread.is_alive() and self._thread is not threading.current_thread():
+        self._stream.detach(self)
+        self._on_close()
+        # Two listeners that close the same member or client would otherwise wait for each other.
+        is_called_by_listener = threading.current_thread().name.startswith("rollcall-")
+        if self._thread is not None and self._thread.is_alive() and not is_called_by_listener:
             self._thread.join()
-        self._on_close(self)
 
     def __enter__(self) -> "ClusterWatch":
         return self
@@ -179,56 +200,153 @@ class ClusterWatch:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def __iter__(self) -> Iterator[Change]:
-        while (change := self._wakeups.run(self._next_change())) is not None:
-            yield change
+    def __iter__(self) -> Iterator[ClusterView]:
+        view = None
+        while (view := self._wakeups.run(self._view_after(view))) is not None:
+            yield view
 
     # --- Internals ---
 
-    def _start(self) -> None:
-        self._thread.start()
+    def _wait_for_view(self, condition: Callable[[ClusterView], object], timeout: Optional[float]) -> Wait[ClusterView]:
+        return self._stream.wait_for_view(condition, timeout, lambda: self._status, self._require_open)
 
-    def _wait_for(self, predicate: Callable[[ClusterView], object], timeout: Optional[float]) -> Wait[ClusterView]:
-        self._calls.connections.require_own_process()
-        _arguments.callback("predicate", predicate)
-        deadline = time.monotonic() + _arguments.wait_limit(timeout)
-        while not self._closed.is_set():
-            refusal, view, reason = self._refusal, self._view, self._disconnect_reason
-            if view is not None and predicate(view):
-                return view
-            if view is None and refusal is not None:
-                raise refusal
-            remaining = deadline - time.monotonic()
-            if remaining <= 0:
-                state = "no view has arrived yet" if view is None else f"live nodes: {len(view.nodes)}"
-                outage = "" if reason is None else f"; the watch is disconnected: {reason}"
-                raise TimeoutError(f"the condition was not met within {timeout} s ({state}){outage}")
-            yield remaining
-        raise ValueError("the watch is closed")
+    def _require_open(self) -> None:
+        if self._is_closed:
+            raise ValueError("the watch is closed")
 
-    def _next_change(self) -> Wait[Optional[Change]]:
+    def _view_after(self, previous: Optional[ClusterView]) -> Wait[Optional[ClusterView]]:
         """Returns None when the watch is closed."""
-        self._calls.connections.require_own_process()
-        while not self._closed.is_set():
-            with self._lock:
-                if self._backlog is None:
-                    assert self._view is not None
-                    self._backlog = deque([Change("snapshot", self._view)])
-                if self._backlog:
-                    return self._backlog.popleft()
-                if self._view is None and (refusal := self._refusal) is not None:
-                    raise refusal
+        self._stream.connections.require_own_process()
+        while not self._is_closed:
+            status = self._status
+            if status.view is not previous:
+                return status.view
+            if status.view is None and status.refusal is not None:
+                raise status.refusal
             yield math.inf
         return None
 
-    def _publish(self, view: Optional[ClusterView], changes: list[Change]) -> None:
-        with self._lock:
-            self._view = view or self._view
-            if self._backlog is not None:
-                self._backlog.extend(changes)
-                if len(self._backlog) > self._max_backlog:
-                    self._backlog = None
+    def _start(self, status: _Status) -> None:
+        self._receive(status)
+        if self._thread is not None:
+            self._thread.start()
+
+    def _receive(self, status: _Status) -> None:
+        self._status = status
+        self._backlog.append(status)
         self._wakeups.notify()
+
+    def _next_status(self) -> Wait[Optional[_Status]]:
+        while not (self._is_closed or self._backlog):
+            yield math.inf
+        return None if self._is_closed else self._backlog.popleft()
+
+    def _deliver(self, listener: WatchListener) -> None:
+        previous = _Status()
+        while (status := self._wakeups.run(self._next_status())) is not None:
+            if status.view is not previous.view:
+                self._notify(listener.view_changed, status.view)
+            if (status.staleness > 0) != (previous.staleness > 0):
+                self._notify(listener.staleness_changed, status.staleness)
+            if (status.outage and not previous.outage) or (status.refusal and not previous.refusal):
+                self._notify(listener.outage, status.outage)
+            elif previous.outage and not status.outage:
+                self._notify(listener.recovered)
+            previous = status
+
+    def _notify(self, callback: Callable[..., None], *arguments: object) -> None:
+        try:
+            if not self._is_closed:
+                callback(*arguments)
+        except BaseException:
+            _log.exception("A watch listener raised an exception; the watch continues")
+
+
+class _GapError(Exception):
+    """The watch stream skipped a revision or is otherwise inconsistent, so a new snapshot is needed."""
+
+
+class WatchStream:
+    """Reads the gateway's watch stream on a background thread, for any number of watches. Thread-safe.
+
+    Both callbacks run on that thread, and must not block. ``on_change`` follows each new status. ``on_node`` precedes
+    it, and also receives the entries that no view shows, because the same message replaces them. Snapshots bypass it.
+    """
+
+    def __init__(
+        self,
+        calls: Calls,
+        reads: Reads,
+        on_change: Callable[[], None] = lambda: None,
+        on_node: Optional[NodeObserver] = None,
+    ) -> None:
+        self.connections = calls.connections
+        self.status = _Status()
+        self._calls = calls
+        self._reads = reads
+        self._on_change = on_change
+        self._on_node = on_node
+        self._thread = threading.Thread(target=self._follow, name="rollcall-watch", daemon=True)
+        self._closed = threading.Event()
+        self._lock = threading.RLock()  # Guards the fields below. A signal handler may call close() while it is held.
+        self._stream: Any = None
+        self._watches: List[ClusterWatch] = []
+
+    def start(self) -> None:
+        self._thread.start()
+
+    def attach(self, watch: ClusterWatch) -> None:
+        with self._lock:
+            if self._closed.is_set():
+                raise ValueError("the member is closed")
+            watch._start(self.status)
+            self._watches = [*self._watches, watch]
+
+    def detach(self, watch: ClusterWatch) -> None:
+        with self._lock:
+            self._watches = [other for other in self._watches if other is not watch]
+
+    def close(self) -> None:
+        """Also closes the attached watches."""
+        self._closed.set()
+        with self._lock:
+            stream, watches = self._stream, self._watches
+        if stream is not None:
+            stream.cancel()
+        for watch in watches:
+            watch.close()
+        if self._thread.is_alive() and self._thread is not threading.current_thread():
+            self._thread.join()
+
+    def wait_for_view(
+        self,
+        condition: Callable[[ClusterView], object],
+        timeout: Optional[float],
+        current: Callable[[], _Status],
+        require_open: Callable[[], None],
+    ) -> Wait[ClusterView]:
+        self.connections.require_own_process()
+        _arguments.callback("condition", condition)
+        deadline = time.monotonic() + _arguments.wait_limit(timeout)
+        while True:
+            require_open()
+            status = current()
+            if status.view is not None and condition(status.view):
+                return status.view
+            if status.view is None and status.refusal is not None:
+                raise status.refusal
+            remaining = deadline - time.monotonic()
+            if remaining <= 0:
+                state = "no view has arrived yet" if status.view is None else f"live nodes: {len(status.view.nodes)}"
+                outage = "" if status.outage is None else f"; the watch is disconnected: {status.outage}"
+                raise TimeoutError(f"the condition was not met within {timeout} s ({state}){outage}")
+            yield remaining
+
+    def _publish(self, status: _Status) -> None:
+        with self._lock:
+            self.status = status
+            for watch in self._watches:
+                watch._receive(status)
         self._on_change()
 
     def _follow(self) -> None:
@@ -239,11 +357,11 @@ class ClusterWatch:
             stamp = self._calls.connections.credentials._stamp_with_token()
             certificate = self._calls.connections.certificate_validity
             try:
-                for view, changes in self._read_stream(can_resume, is_retry=failures > 0):
-                    if self._disconnect_reason is not None:
+                for view, age in self._read_stream(can_resume, is_retry=failures > 0):
+                    if self.status.outage is not None:
                         _log.info("The watch has reconnected to the gateway")
-                    failures, can_resume, self._disconnect_reason, self._refusal = 0, True, None, None
-                    self._publish(view, changes)
+                    failures, can_resume = 0, True
+                    self._publish(_Status(view, time.monotonic() - age, age))
                 cause = GatewayError("the gateway closed the stream", "UNAVAILABLE")
             except _GapError as e:
                 can_resume = False
@@ -256,11 +374,9 @@ class ClusterWatch:
             # A new certificate closes the stream. That is not an outage, so the watch resumes immediately.
             is_renewed = self._calls.connections.certificate_validity is not certificate and _may_retry_now(cause)
             if not (self._closed.is_set() or is_renewed):
-                if str(cause) != self._disconnect_reason:
+                if str(cause) != str(self.status.outage):
                     _log.info("The watch is disconnected from the gateway; retrying: %s", cause)
-                self._disconnect_reason = str(cause)
-                self._refusal = cause if needs_intervention(cause) else None
-                self._wakeups.notify()
+                self._publish(self.status._replace(outage=cause))
                 self._sleep(retry_delay(cause, failures, _MAX_BACKOFF), stamp if needs_intervention(cause) else None)
                 failures += 1
             del cause  # Its traceback would keep the previous connection in memory during the next stream.
@@ -272,16 +388,16 @@ class ClusterWatch:
             if stamp is not None and self._calls.connections.credentials._stamp_with_token() != stamp:
                 return
 
-    def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[tuple[Optional[ClusterView], list[Change]]]:
-        """Yields the view and the changes after each message of one stream, until the stream closes."""
-        previous_view = self._view if can_resume else None
+    def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[tuple[ClusterView, float]]:
+        """Yields the view and its age after each message that completes or confirms it, until the stream closes."""
+        previous_view = self.status.view if can_resume else None
         request = pb.WatchNodesRequest()
         if previous_view is not None:
             request.after_revision = previous_view.revision.number
             request.registry_id = previous_view.revision.registry_id
             request.branch = previous_view.revision.branch
         set_not_before(request, self._calls.position.highest)
-        builder = _ViewBuilder(previous_view)
+        builder = _ViewBuilder(previous_view, self._on_node)
         with self._calls.connection(self._calls.timeout) as connection:
             # Leave an unresponsive address quickly at first. During an outage, wait for the whole timeout, so that the
             # watch can also start if every gateway is slow.
@@ -296,9 +412,10 @@ class ClusterWatch:
                 if self._closed.is_set():
                     stream.cancel()
                 for message in self._messages(stream, connection, timeout):
-                    changes = builder.apply(message)
+                    view = builder.apply(message)
                     self._calls.record_reply(connection, message)
-                    yield builder.view, changes
+                    if view is not None:
+                        yield view, age_of(message)
                     deadline = time.monotonic() + self._calls.timeout
                     if self._reads.leave_if_stale(connection, GatewayState.of(message), deadline):
                         reason = f"gateway {connection.target}: the state is stale; switching to another gateway"
@@ -343,31 +460,32 @@ class ClusterWatch:
 class _ViewBuilder:
     """Builds the view from the messages of a watch stream, and raises _GapError if the stream has a gap."""
 
-    def __init__(self, previous_view: Optional[ClusterView]) -> None:
+    def __init__(self, previous_view: Optional[ClusterView], on_node: Optional[NodeObserver] = None) -> None:
         self.view = previous_view
+        self._on_node = on_node
         self._awaits_snapshot = previous_view is None
         self._parts: Dict[int, Node] = {}
         self._parts_revision: Optional[Revision] = None
 
-    def apply(self, message: pb.WatchNodesResponse) -> List[Change]:
+    def apply(self, message: pb.WatchNodesResponse) -> Optional[ClusterView]:
+        """Returns the view, which is the same object unless it has changed, or None until a snapshot is complete."""
         revision = Revision._of(message)
-        confirmed_at = datetime.now(timezone.utc) - timedelta(seconds=age_of(message))
         event = message.WhichOneof("event")
         if event == "resync":
             _log.info("The gateway is sending a new snapshot: %s", message.resync.reason)
             self._awaits_snapshot = True
             self._parts, self._parts_revision = {}, None
-            return []
-        if event == "snapshot":
-            return self._apply_snapshot_part(message.snapshot, revision, confirmed_at)
-        if event == "changes":
-            return self._apply_changes(message.changes.changes, revision, confirmed_at)
-        if event == "progress":
-            self._apply_progress(revision, confirmed_at)
-            return []
-        raise _GapError("received an unknown kind of message")
+        elif event == "snapshot":
+            self._apply_snapshot_part(message.snapshot, revision)
+        elif event == "changes":
+            self._apply_changes(message.changes.changes, revision)
+        elif event == "progress":
+            self._check_progress(revision)
+        else:
+            raise _GapError("received an unknown kind of message")
+        return None if self._awaits_snapshot else self.view
 
-    def _apply_snapshot_part(self, part: pb.WatchSnapshot, revision: Revision, confirmed_at: datetime) -> List[Change]:
+    def _apply_snapshot_part(self, part: pb.WatchSnapshot, revision: Revision) -> None:
         if not self._awaits_snapshot:
             raise _GapError("received an unexpected snapshot with no resync message before it")
         if self._parts_revision not in (None, revision):
@@ -375,42 +493,57 @@ class _ViewBuilder:
         self._parts_revision = revision
         self._parts.update((node.node_id, Node._of(node)) for node in part.nodes)
         if not part.complete:
-            return []
+            return
         self._awaits_snapshot = False
         self.view = ClusterView(
             self._parts,
             _leader_id(part.leader),
             part.leader.term,
-            _conflict(part.leader),
+            LeaderConflict._of(part.leader),
             _bootstrap_node_id(part.bootstrap),
             part.bootstrap.confirmed,
             part.bootstrap.epoch,
             revision,
-            confirmed_at,
         )
         self._parts, self._parts_revision = {}, None
-        return [Change("snapshot", self.view)]
 
-    def _apply_changes(self, messages: Any, revision: Revision, confirmed_at: datetime) -> List[Change]:
+    def _apply_changes(self, messages: Any, revision: Revision) -> None:
         view = self._require_view()
         last = view.revision.number
-        changes: List[Change] = []
         for message in messages:
             last += 1
             if message.revision != last:
                 raise _GapError(f"received a change at revision {message.revision} (expected: {last})")
-            view, change = _apply_change(view, message, replace(revision, number=last), confirmed_at)
-            if change is not None:
-                changes.append(change)
         if not messages or revision.number != last or revision.registry_id != self._require_view().revision.registry_id:
             raise _GapError(
                 f"the last change in a response has revision {last},"
                 f" but the response itself reports revision {revision}"
             )
-        self.view = view
-        return changes
+        nodes = dict(view.all_nodes)
+        for message in messages:
+            # A newer gateway may send other kinds of changes. They only advance the revision.
+            kind = message.WhichOneof("change")
+            if kind == "node":
+                self._set_node(nodes, message.node.node_id, Node._of(message.node))
+            elif kind == "removed_node_id":
+                self._set_node(nodes, message.removed_node_id, None)
+            elif kind == "leader":
+                state = message.leader
+                view = replace(view, leader_id=_leader_id(state), term=state.term, conflict=LeaderConflict._of(state))
+            elif kind == "bootstrap":
+                state, holder = message.bootstrap, _bootstrap_node_id(message.bootstrap)
+                view = replace(view, bootstrap_node_id=holder, bootstrap_confirmed=state.confirmed, epoch=state.epoch)
+        self.view = replace(view, all_nodes=nodes, revision=revision)
 
-    def _apply_progress(self, revision: Revision, confirmed_at: datetime) -> None:
+    def _set_node(self, nodes: Dict[int, Node], node_id: int, node: Optional[Node]) -> None:
+        if self._on_node is not None:
+            self._on_node(nodes.get(node_id), node)
+        if node is None:
+            nodes.pop(node_id, None)
+        else:
+            nodes[node_id] = node
+
+    def _check_progress(self, revision: Revision) -> None:
         current = self._require_view().revision
         # Revision 0, the empty namespace, is on every branch, and each gateway reports its own branch for it.
         is_same_branch = revision.branch == current.branch or 0 in (revision.number, revision.branch, current.branch)
@@ -419,7 +552,6 @@ class _ViewBuilder:
                 f"the gateway reports that the watch has reached revision {revision},"
                 f" but this client is at revision {current}"
             )
-        self.view = replace(self._require_view(), confirmed_at=confirmed_at)
 
     def _require_view(self) -> ClusterView:
         if self.view is None or self._awaits_snapshot:
@@ -431,43 +563,9 @@ def _may_retry_now(cause: Failure) -> bool:
     return isinstance(cause, GatewayError) and cause.is_transient and cause.retry_after is None
 
 
-def _apply_change(
-    view: ClusterView, message: pb.WatchChange, revision: Revision, confirmed_at: datetime
-) -> Tuple[ClusterView, Optional[Change]]:
-    kind = message.WhichOneof("change")
-    view = replace(view, revision=revision, confirmed_at=confirmed_at)
-    if kind == "node":
-        node = Node._of(message.node)
-        view = replace(view, all_nodes={**view.all_nodes, node.id: node})
-        return view, Change("node", view, node=node)
-    if kind == "removed_node_id":
-        remaining = {key: node for key, node in view.all_nodes.items() if key != message.removed_node_id}
-        view = replace(view, all_nodes=remaining)
-        return view, Change("removed", view, node_id=message.removed_node_id)
-    if kind == "leader":
-        view = replace(
-            view, leader_id=_leader_id(message.leader), term=message.leader.term, conflict=_conflict(message.leader)
-        )
-        return view, Change("leader", view)
-    if kind == "bootstrap":
-        bootstrap = message.bootstrap
-        view = replace(
-            view,
-            bootstrap_node_id=_bootstrap_node_id(bootstrap),
-            is_bootstrapped=bootstrap.confirmed,
-            epoch=bootstrap.epoch,
-        )
-        return view, Change("bootstrap", view)
-    return view, None  # A newer gateway may send other kinds of changes. They only advance the revision.
-
-
 def _leader_id(leader: pb.LeaderState) -> Optional[int]:
     return leader.leader_id if leader.HasField("leader_id") else None
 
 
 def _bootstrap_node_id(bootstrap: pb.BootstrapState) -> Optional[int]:
     return bootstrap.bootstrap_node_id if bootstrap.HasField("bootstrap_node_id") else None
-
-
-def _conflict(leader: pb.LeaderState) -> Optional[str]:
-    return conflict_text(leader.conflict) if leader.HasField("conflict") else None

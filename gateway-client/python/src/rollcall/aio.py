@@ -16,7 +16,7 @@ loop's default executor. Waits and iterations use no thread, and raise the built
 
 Cancellation has these effects:
 
-- A wait or an iteration stops immediately, and loses no change and no start. A ready report is still sent.
+- A wait or an iteration stops immediately, and loses no view and no start. A ready report is still sent.
 - A call stops immediately, but its request may still take effect, as after a timeout.
 - ``register`` first awaits the attempt in flight, and removes the node if that attempt has succeeded.
 - ``start`` closes the member.
@@ -25,7 +25,6 @@ Cancellation has these effects:
 
 import asyncio
 import contextlib
-import functools
 import threading
 from collections.abc import AsyncIterator, Awaitable, Mapping, Sequence
 from datetime import datetime
@@ -33,14 +32,15 @@ from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar, Union, cast
 
 from . import _client, _member, _session, _watch
-from ._credentials import Credentials
+from ._backoff import Failure
+from ._credentials import NodeCredentials
 from ._description import NodeDescription
 from ._epoch_file import EpochFile
 from ._model import ClusterStart, Health, Leadership, NodeList, Registration, Revision, Stats
 from ._peer_tls import PeerTls
 from ._session_events import SessionListener, SessionState
 from ._waiting import Wait, Wakeups
-from ._watch import Change, ClusterView
+from ._watch import ClusterView, Listener
 
 __all__ = ["ClusterMember", "ClusterWatch", "GatewayClient", "NodeSession"]
 
@@ -60,8 +60,22 @@ class _Closing:
         await self.close()
 
 
+class _Views(AsyncIterator[ClusterView]):
+    """Unlike an asynchronous generator, this iterator remains usable after a cancellation."""
+
+    def __init__(self, watch: _watch.ClusterWatch) -> None:
+        self._watch = watch
+        self._previous: Optional[ClusterView] = None
+
+    async def __anext__(self) -> ClusterView:
+        self._previous = await _run(self._watch._wakeups, self._watch._view_after(self._previous))
+        if self._previous is None:
+            raise StopAsyncIteration
+        return self._previous
+
+
 class ClusterWatch(_Closing):
-    """A :class:`rollcall.ClusterWatch` for ``async for``. A predicate runs on the event loop."""
+    """A :class:`rollcall.ClusterWatch` for ``async for``. A condition runs on the event loop."""
 
     def __init__(self, watch: _watch.ClusterWatch) -> None:
         self._watch = watch
@@ -71,22 +85,20 @@ class ClusterWatch(_Closing):
         return self._watch.view
 
     @property
-    def disconnect_reason(self) -> Optional[str]:
-        return self._watch.disconnect_reason
+    def age(self) -> Optional[float]:
+        return self._watch.age
 
-    async def wait_for(
-        self, predicate: Callable[[ClusterView], object], timeout: Optional[float] = None
+    @property
+    def outage(self) -> Optional[Failure]:
+        return self._watch.outage
+
+    async def wait_for_view(
+        self, condition: Callable[[ClusterView], object], *, timeout: Optional[float] = None
     ) -> ClusterView:
-        return await _run(self._watch._wakeups, self._watch._wait_for(predicate, timeout))
+        return await _run(self._watch._wakeups, self._watch._wait_for_view(condition, timeout))
 
-    def __aiter__(self) -> "ClusterWatch":
-        return self
-
-    async def __anext__(self) -> Change:
-        change = await _run(self._watch._wakeups, self._watch._next_change())
-        if change is None:
-            raise StopAsyncIteration
-        return change
+    def __aiter__(self) -> AsyncIterator[ClusterView]:
+        return _Views(self._watch)
 
     async def close(self) -> None:
         await _complete(self._watch.close)
@@ -113,6 +125,18 @@ class ClusterMember(_Closing):
     def view(self) -> Optional[ClusterView]:
         return self._member.view
 
+    @property
+    def disconnected_since(self) -> Optional[datetime]:
+        return self._member.disconnected_since
+
+    async def wait_for_view(
+        self, condition: Callable[[ClusterView], object], *, timeout: Optional[float] = None
+    ) -> ClusterView:
+        return await _run(self._member._wakeups, self._member._wait_for_view(condition, timeout))
+
+    def watch(self, *, listener: Optional[Listener] = None) -> ClusterWatch:
+        return ClusterWatch(self._member.watch(listener=listener))
+
     def start(self) -> contextlib.AbstractAsyncContextManager[ClusterStart]:
         return self._start_block(_member.UnusedStartCheck("async with"))
 
@@ -130,17 +154,17 @@ class ClusterMember(_Closing):
     async def wait_for_end(self) -> SessionState:
         return await _run(self._member._wakeups, self._member._wait_for_end())
 
-    async def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
+    async def wait_for_start(self, *, timeout: Optional[float] = None) -> ClusterStart:
         return await _run(self._member._wakeups, self._member._wait_for_start(timeout))
 
     def has_ended(self, start: ClusterStart) -> bool:
         return self._member.has_ended(start)
 
-    async def report_ready(self, start: ClusterStart, timeout: Optional[float] = None) -> None:
+    async def report_ready(self, start: ClusterStart, *, timeout: Optional[float] = None) -> None:
         await _run(self._member._wakeups, self._member._report_ready(start, timeout))
 
-    def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
-        self._member.report_leader(leader_id, term)
+    def report_leader(self, leader_id: int, *, term: Optional[int] = None) -> None:
+        self._member.report_leader(leader_id, term=term)
 
     def set_ready(self, is_ready: bool) -> None:
         self._member.set_ready(is_ready)
@@ -148,15 +172,21 @@ class ClusterMember(_Closing):
     def clear_leader_report(self) -> None:
         self._member.clear_leader_report()
 
-    async def update_metadata(self, metadata: Mapping[str, str]) -> None:
-        await asyncio.to_thread(self._member.update_metadata, metadata)
+    def update(
+        self,
+        *,
+        address: Optional[tuple[str, int]] = None,
+        capabilities: Optional[Sequence[str]] = None,
+        metadata: Optional[Mapping[str, str]] = None,
+    ) -> None:
+        self._member.update(address=address, capabilities=capabilities, metadata=metadata)
 
     async def close(self) -> None:
         await _complete(self._member.close)
 
 
 class NodeSession(_Closing):
-    """A :class:`rollcall.NodeSession` whose calls are coroutines."""
+    """A :class:`rollcall.NodeSession` whose ``close`` is a coroutine."""
 
     def __init__(self, session: _session.NodeSession) -> None:
         self._session = session
@@ -177,16 +207,17 @@ class NodeSession(_Closing):
     def registration(self) -> Registration:
         return self._session.registration
 
-    async def update(
+    def update(
         self,
+        *,
         address: Optional[tuple[str, int]] = None,
         capabilities: Optional[Sequence[str]] = None,
         metadata: Optional[Mapping[str, str]] = None,
-    ) -> Registration:
-        return await asyncio.to_thread(self._session.update, address, capabilities, metadata)
+    ) -> None:
+        self._session.update(address=address, capabilities=capabilities, metadata=metadata)
 
-    async def close(self, remove: bool = True) -> None:
-        await _complete(functools.partial(self._session.close, remove))
+    async def close(self) -> None:
+        await _complete(self._session.close)
 
 
 class GatewayClient(_Closing):
@@ -195,11 +226,12 @@ class GatewayClient(_Closing):
     def __init__(
         self,
         targets: Union[str, Sequence[str], None] = None,
-        credentials: Union[str, Path, Credentials, None] = None,
+        credentials: Union[str, Path, NodeCredentials, None] = None,
+        *,
         server_name: Optional[str] = None,
         timeout: float = _client._DEFAULT_CALL_TIMEOUT,
     ) -> None:
-        self._client = _client.GatewayClient(targets, credentials, server_name, timeout)
+        self._client = _client.GatewayClient(targets, credentials, server_name=server_name, timeout=timeout)
 
     @property
     def namespace(self) -> str:
@@ -219,6 +251,7 @@ class GatewayClient(_Closing):
         self,
         host: str,
         port: int,
+        *,
         capabilities: Sequence[str] = (),
         metadata: Optional[Mapping[str, str]] = None,
         listener: Optional[SessionListener] = None,
@@ -243,18 +276,26 @@ class GatewayClient(_Closing):
         self,
         host: str,
         port: int,
+        *,
         capabilities: Sequence[str] = (),
         metadata: Optional[Mapping[str, str]] = None,
-        *,
         epoch_file: Optional[EpochFile] = None,
         listener: Optional[SessionListener] = None,
         leader_eligible: bool = True,
     ) -> ClusterMember:
-        join = functools.partial(self._client.join, host, port, capabilities, metadata)
-        return ClusterMember(join(epoch_file=epoch_file, listener=listener, leader_eligible=leader_eligible))
+        member = self._client.join(
+            host,
+            port,
+            capabilities=capabilities,
+            metadata=metadata,
+            epoch_file=epoch_file,
+            listener=listener,
+            leader_eligible=leader_eligible,
+        )
+        return ClusterMember(member)
 
-    def watch(self) -> ClusterWatch:
-        return ClusterWatch(self._client.watch())
+    def watch(self, *, listener: Optional[Listener] = None) -> ClusterWatch:
+        return ClusterWatch(self._client.watch(listener=listener))
 
     async def nodes(self) -> NodeList:
         return await asyncio.to_thread(self._client.nodes)
@@ -268,11 +309,11 @@ class GatewayClient(_Closing):
     async def health(self) -> Health:
         return await asyncio.to_thread(self._client.health)
 
-    async def remove(self, node_id: int) -> bool:
-        return await asyncio.to_thread(self._client.remove, node_id)
+    async def evict(self, node_id: int) -> bool:
+        return await asyncio.to_thread(self._client.evict, node_id)
 
-    async def reset_bootstrap(self, reason: str, force: bool = False, epoch: int = 0) -> Revision:
-        return await asyncio.to_thread(self._client.reset_bootstrap, reason, force, epoch)
+    async def reset_bootstrap(self, reason: str, *, epoch: int, force: bool = False) -> Revision:
+        return await asyncio.to_thread(self._client.reset_bootstrap, reason, epoch=epoch, force=force)
 
     async def close(self) -> None:
         await _complete(self._client.close)

@@ -16,6 +16,7 @@ import shutil
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 from pathlib import Path
 from typing import Callable, Dict, List, Mapping, Optional, Sequence, Union
@@ -51,9 +52,9 @@ class Gateway:
 
     def __init__(
         self,
+        *,
         host: str = "localhost",
         port: int = 0,
-        *,
         directory: Union[str, Path, None] = None,
         names: Sequence[str] = (),
         settings: Optional[Mapping[str, object]] = None,
@@ -67,6 +68,8 @@ class Gateway:
         path = _shared_directory() if directory is None else _arguments.path("directory", directory)
         self._issuer = Issuer(path.absolute())
         self._cleanup: Optional[contextlib.ExitStack] = None
+        self._exited = threading.Event()
+        self._exited.set()
 
     @property
     def target(self) -> str:
@@ -92,6 +95,7 @@ class Gateway:
             # This shell terminates the gateway if Python is killed, which closes the shell's standard input.
             _spawn(["/bin/sh", "-c", f"read line; kill {process.pid}"], log, cleanup)
             self.port = _await_port(process, log)
+            self._exited = _exit_event(process)
             for target in (join_address(name, self.port) for name in self._names):
                 _running[target] = self
                 _proxy.direct_targets.add(target)
@@ -141,6 +145,18 @@ def _spawn(command: List[str], log: Path, cleanup: contextlib.ExitStack) -> "sub
         process = cleanup.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=output, stderr=output))
     cleanup.callback(process.kill)
     return process
+
+
+def _exit_event(process: "subprocess.Popen[bytes]") -> threading.Event:
+    """Waits on another thread, because ``Popen.wait`` holds a lock that ``stop`` needs in a signal handler."""
+    exited = threading.Event()
+
+    def wait() -> None:
+        process.wait()
+        exited.set()
+
+    threading.Thread(target=wait, name="rollcall-gateway-exit", daemon=True).start()
+    return exited
 
 
 def _await_port(process: "subprocess.Popen[bytes]", log: Path) -> int:

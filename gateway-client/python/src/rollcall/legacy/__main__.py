@@ -16,7 +16,9 @@ def main() -> int:
     parser.add_argument("--node-id", type=int, required=True, help="the node id, which must match the certificate")
     parser.add_argument("--ip", help="this node's address (default: the local address of the route to the gateway)")
     parser.add_argument("--port", type=int, default=5000)
-    parser.add_argument("--log-level", default="INFO", choices=["DEBUG", "INFO", "WARNING", "ERROR"])
+    parser.add_argument(
+        "--log-level", default="INFO", type=str.upper, choices=["DEBUG", "INFO", "WARN", "WARNING", "ERROR", "CRITICAL"]
+    )
     parser.add_argument("--credentials", help="the credentials directory (default: $ROLLCALL_CREDENTIALS)")
     options = parser.parse_args()
     logging.basicConfig(level=options.log_level)

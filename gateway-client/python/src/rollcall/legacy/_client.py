@@ -17,6 +17,7 @@ from .._session import EligibleSession
 from .._session_events import SessionListener
 from ..testing import _credentials_at
 from ..v1 import gateway_pb2 as pb
+from ._leader import LeaderReporter, id_of
 
 _log = logging.getLogger("rollcall.legacy")
 _CREDENTIALS = "ROLLCALL_CREDENTIALS"
@@ -33,6 +34,9 @@ class GRPCGatewayClient:
 
     After a successful registration, a background thread sends heartbeats. The thread keeps retrying during a gateway
     outage, and registers the node again if the gateway has no record of the node.
+
+    The client confirms a bootstrap grant immediately. If the node has lost its lease as the leader, the client reports
+    it again, unless the client has seen another leader or epoch in the meantime.
     """
 
     def __init__(
@@ -59,6 +63,7 @@ class GRPCGatewayClient:
         self._lock = threading.Lock()
         self._client: Optional[GatewayClient] = None
         self._session: Optional[EligibleSession] = None
+        self._reporter: Optional[LeaderReporter] = None
         self._interval: Optional[float] = None
 
     @property
@@ -143,7 +148,7 @@ class GRPCGatewayClient:
         health = self._call_or_none("The health check", lambda: self._get_client().health())
         if health is None:
             return None
-        return {"status": health.status, "timestamp": health.timestamp.timestamp(), "version": health.version}
+        return {"status": health.status, "timestamp": health.time.timestamp(), "version": health.version}
 
     def register_node(
         self,
@@ -189,11 +194,11 @@ class GRPCGatewayClient:
         self.is_registered = True
         self.heartbeat_running = True
         result: Dict[str, Any] = {
-            "status": "registered" if registration.is_new else "updated",
+            "status": "registered" if registration._is_new else "updated",
             "node_id": registration.node_id,
             "is_bootstrap": registration.is_bootstrap,
             "registry_version": _version(registration.revision.number),
-            "message": registration.message,
+            "message": registration._message,
             "nodes": [_node(node) for node in registration.members],
             "leader": _node_or_none(registration.leader),
         }
@@ -205,13 +210,26 @@ class GRPCGatewayClient:
         self, node_id: int, address: Tuple[str, int], capabilities: List[str], metadata: Dict[str, str]
     ) -> Registration:
         client = self._get_node_client(node_id)
-        if self._session is not None and not self._session.state.is_terminal:
-            return self._session.update(address, capabilities, metadata)
-        session = client._register_eligible(*address, capabilities, metadata, listener=_LegacyListener(self), timeout=0)
-        if self._interval is not None:
-            session._heartbeat_interval = self._interval
-        self._session = session
-        return session.registration
+        session, reporter = self._session, self._reporter
+        if session is None or reporter is None or session.state.is_terminal:
+            reporter = LeaderReporter(client)
+            listener = _LegacyListener(self, reporter)
+            session = client._register_eligible(*address, capabilities, metadata, listener=listener, timeout=0)
+            if self._interval is not None:
+                session._heartbeat_interval = self._interval
+            registration = session.registration
+            reporter.start(session)
+            self._session, self._reporter = session, reporter
+        else:
+            try:
+                registration = session.update_now(address, capabilities, metadata)
+            except GatewayError as e:
+                if e.is_transient:
+                    session.update()  # The call may have been applied, so make its outcome certain.
+                raise
+            reporter.observe(registration.revision, id_of(registration.leader), registration.term)
+        reporter.confirm_grant()
+        return registration
 
     def get_nodes(self, exclude_self: bool = True) -> Optional[List[Dict[str, Any]]]:
         nodes = self._call_or_none("Listing the nodes", lambda: self._get_client().nodes())
@@ -221,15 +239,16 @@ class GRPCGatewayClient:
 
     def get_leader(self) -> Optional[Dict[str, Any]]:
         leadership = self._call_or_none("Getting the leader", lambda: self._get_client().leader())
+        if leadership is not None and self._reporter is not None:
+            self._reporter.observe(leadership.revision, id_of(leadership.leader), leadership.term)
         return None if leadership is None else _node_or_none(leadership.leader)
 
     def update_leader(self, leader_id: int) -> bool:
-        session = self._session
-        if session is None:
+        reporter = self._reporter
+        if reporter is None:
             _log.warning("Cannot report the leader, because this node is not registered")
             return False
-        report = self._call_or_none("Reporting the leader", functools.partial(session.report_leader, leader_id))
-        return report is not None and report.accepted
+        return bool(self._call_or_none("Reporting the leader", functools.partial(reporter.report, leader_id)))
 
     def heartbeat(self) -> Optional[Dict[str, Any]]:
         session = self._session
@@ -251,7 +270,7 @@ class GRPCGatewayClient:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
             self.is_registered = False
-        return bool(self._call_or_none("Removing the node", lambda: self._get_client().remove(node_id)))
+        return bool(self._call_or_none("Removing the node", lambda: self._get_client().evict(node_id)))
 
     def unregister_node(self, node_id: Optional[int] = None) -> bool:
         """Like :meth:`remove_node`, but defaults to this node. Only some versions of the legacy client have it."""
@@ -262,6 +281,8 @@ class GRPCGatewayClient:
         stats = self._call_or_none("Getting the statistics", lambda: self._get_client().stats())
         if stats is None:
             return None
+        if self._reporter is not None:
+            self._reporter.observe(stats.revision, stats.leader_id, stats.term)
         return {
             "total_nodes": stats.total_nodes,
             "active_nodes": stats.active_nodes,
@@ -281,7 +302,9 @@ class GRPCGatewayClient:
         """Stops the automatic heartbeats. The node's lease then expires unless :meth:`heartbeat` renews it."""
         self.heartbeat_running = False
         if self._session is not None:
-            self._session.close(remove=False)
+            self._session._abandon()
+        if self._reporter is not None:
+            self._reporter.close()
 
     def shutdown(self) -> None:
         """Stops the heartbeats and closes the connection. The node stays registered until its lease expires."""
@@ -300,10 +323,14 @@ class GRPCGatewayClient:
 class _LegacyListener(SessionListener):
     """Translates session events into the legacy client's attributes and callbacks."""
 
-    def __init__(self, owner: GRPCGatewayClient) -> None:
+    def __init__(self, owner: GRPCGatewayClient, reporter: LeaderReporter) -> None:
         self._owner = owner
+        self._reporter = reporter
 
-    def connection_lost(self, cause: Exception) -> None:
+    def registered(self, registration: Registration) -> None:
+        self._reporter.on_registered(registration)
+
+    def outage(self, cause: Exception) -> None:
         try:
             _notify(self._owner.on_heartbeat_failure, str(cause))
         finally:  # The second callback runs even if the first one calls sys.exit.
@@ -312,12 +339,13 @@ class _LegacyListener(SessionListener):
     def replaced(self) -> None:
         self._on_session_end("another process registered as this node")
 
-    def removed(self) -> None:
+    def evicted(self) -> None:
         self._on_session_end("this node was removed from the gateway's registry")
 
     def _on_session_end(self, cause: str) -> None:
         self._owner.is_registered = False
         self._owner.heartbeat_running = False
+        self._reporter.close()
         _notify(self._owner.on_heartbeat_failure, cause)
 
 
@@ -343,7 +371,7 @@ def _node(node: Node) -> Dict[str, Any]:
         "ip_address": node.host,
         "port": node.port,
         "capabilities": list(node.capabilities),
-        "status": node.status,
+        "status": node.status.value,
         "last_seen": node.last_seen.timestamp(),
         "join_timestamp": node.joined_at.timestamp(),
         "metadata": dict(node.metadata),

@@ -5,7 +5,6 @@ reads use a second client, so that the watch cannot move them to another gateway
 """
 
 import sys
-import threading
 import time
 
 from rollcall import GatewayClient, GatewayError
@@ -13,10 +12,8 @@ from rollcall import GatewayClient, GatewayError
 credentials, *targets = sys.argv[1:]
 with GatewayClient(targets, credentials) as client, GatewayClient(targets, credentials) as reader:
     watch = client.watch()
-    threading.Thread(target=list, args=(watch,), daemon=True).start()
     reader.leader()
-    while watch.view is None:
-        time.sleep(0.05)
+    watch.wait_for_view(bool)
     print("connected", flush=True)
     client._register_eligible("10.0.0.3", 5000)  # Node 2 reports a leader without waiting for a ready step.
     previous = None

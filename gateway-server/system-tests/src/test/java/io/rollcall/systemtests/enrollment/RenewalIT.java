@@ -52,23 +52,33 @@ class RenewalIT {
 
     /** Prints the same lines as a {@link RecordingNode} records. */
     private static final String PYTHON_NODE = """
-            import sys
+            import logging, sys
             from rollcall import GatewayClient, SessionListener, enroll
 
             class Listener(SessionListener):
                 def registered(self, registration):
                     print("event registered", flush=True)
 
-                def connection_lost(self, cause):
+                def outage(self, cause):
                     print("outage", cause, flush=True)
 
+            def report_resync(record):
+                if "new snapshot" in record.getMessage():
+                    print("event snapshot", flush=True)
+                return True
+
+            logging.getLogger("rollcall").setLevel(logging.INFO)
+            logging.getLogger("rollcall").addFilter(report_resync)
             with GatewayClient(credentials=enroll(sys.argv[1], sys.argv[2])) as client:
                 client.register("10.0.0.3", 5000, listener=Listener())
-                for change in client.watch():
-                    if change.kind == "snapshot":
-                        print("event snapshot", flush=True)
-                    elif change.kind == "leader":
-                        print("event term", change.view.term, flush=True)
+                term = 0
+                watch = client.watch()
+                watch.wait_for_view(bool)
+                print("event snapshot", flush=True)
+                for view in watch:
+                    # After a reconnection, one view can cover several terms.
+                    for term in range(term + 1, view.term + 1):
+                        print("event term", term, flush=True)
             """;
 
     private static final String PYTHON_ENROLLMENT = "import sys, rollcall; rollcall.enroll(*sys.argv[1:])";

@@ -1,0 +1,133 @@
+"""Makes a legacy node's bootstrap grant and its leadership outlast its lease."""
+
+import threading
+from typing import NamedTuple, Optional
+
+from .. import _arguments
+from .._client import GatewayClient
+from .._errors import GatewayError
+from .._freshness import is_before
+from .._model import Node, Registration, Revision
+from .._session import EligibleSession
+from .._worker import Worker
+
+
+class _Claim(NamedTuple):
+    """The gateway recorded this node as the leader at ``revision``."""
+
+    revision: Revision
+    reported_in: Optional[int]
+    """The number of the registration in which the report was accepted, or None for an unconfirmed grant."""
+
+
+class LeaderReporter:
+    """Sends the leader reports of one session. Thread-safe.
+
+    When a lease expires, the gateway clears the node's leadership (L3) and passes on its unconfirmed grant (B3). A
+    legacy node notices neither, so this class confirms a grant immediately, and repeats the node's report of itself
+    after each registration. Without terms, the latest report wins. The claim is therefore dropped permanently at the
+    first sign of another leader, and the leader is read whenever the namespace has changed.
+    """
+
+    def __init__(self, client: GatewayClient) -> None:
+        self._client = client
+        self._session: EligibleSession
+        self._worker = Worker(f"rollcall-leader-{client.node_id}", self._maintain_claim)
+        self._call_lock = threading.RLock()  # Prevents a repeated report from overtaking a newer one.
+        self._lock = threading.RLock()  # Guards the fields below, and is never held during a call.
+        self._claim: Optional[_Claim] = None
+        self._registrations = 0
+        self._seen: Optional[Revision] = None
+        self._checked: Optional[Revision] = None
+        self._is_observing = False
+
+    def start(self, session: EligibleSession) -> None:
+        self._session = session
+        self._client._calls.add_observer(self._on_revision)
+        self._is_observing = True
+        self._worker.start()
+
+    def close(self) -> None:
+        if self._client._connections.is_inherited:
+            return
+        self._worker.close()
+        with self._lock:
+            if self._is_observing:
+                self._is_observing = False
+                self._client._calls.remove_observer(self._on_revision)
+
+    def on_registered(self, registration: Registration) -> None:
+        with self._lock:
+            self._registrations += 1
+            if registration.is_bootstrap:
+                self._claim = _Claim(registration.revision, None)
+            self.observe(registration.revision, id_of(registration.leader), registration.term)
+        self._worker.wake()
+
+    def confirm_grant(self) -> None:
+        """Blocks for one attempt if a grant is unconfirmed. After a failure, the worker keeps trying."""
+        claim = self._claim
+        if claim is not None and claim.reported_in is None:
+            self._worker.attempt()
+
+    def report(self, leader_id: int) -> bool:
+        """Sends the application's report, and returns whether it was accepted. Raises GatewayError."""
+        self._client._connections.require_own_process()
+        is_own = _arguments.node_id("leader_id", leader_id) == self._client.node_id
+        with self._call_lock:
+            with self._lock:
+                registrations = self._registrations
+                if not is_own:  # The node has stepped down, even if the report fails.
+                    self._claim = None
+            report = self._session.report_leader(leader_id)
+            with self._lock:
+                if is_own and report.accepted:
+                    self._claim, self._checked = _Claim(report.revision, registrations), report.revision
+                self.observe(report.revision, report.leader_id, report.term)
+        self._worker.wake()
+        return report.accepted
+
+    def observe(self, revision: Revision, leader_id: Optional[int], term: int) -> None:
+        """Drops the claim if a reply contradicts it, unless that reply was delayed and predates the claim."""
+        with self._lock:
+            if self._claim is not None and not is_before(revision, self._claim.revision):
+                self._drop_if_contradicted(self._claim, revision, leader_id, term)
+
+    def _drop_if_contradicted(self, claim: _Claim, revision: Revision, leader_id: Optional[int], term: int) -> None:
+        is_same_cluster = (revision.registry_id, revision.epoch) == (claim.revision.registry_id, claim.revision.epoch)
+        if not is_same_cluster or leader_id not in (None, self._client.node_id) or term > 0:
+            self._replace(claim, None)
+
+    def _replace(self, claim: _Claim, successor: Optional[_Claim]) -> None:
+        with self._lock:
+            if self._claim is claim:
+                self._claim = successor
+
+    def _on_revision(self, revision: Revision) -> None:
+        self._seen = revision
+        self.observe(revision, None, 0)
+        self._worker.wake()
+
+    def _maintain_claim(self) -> None:
+        with self._call_lock:
+            with self._lock:
+                claim, registrations = self._claim, self._registrations
+            if claim is None or (claim.reported_in == registrations and self._seen == self._checked):
+                return
+            current = self._client.leader()
+            self._checked = current.revision
+            self._drop_if_contradicted(claim, current.revision, id_of(current.leader), current.term)
+            if self._claim is not claim or claim.reported_in == registrations:
+                return
+            if current.age > 0:
+                raise GatewayError("the gateway's state is stale, so there may be another leader", "UNAVAILABLE")
+            report = self._session.report_leader(self._session.node_id)
+            self.observe(report.revision, report.leader_id, report.term)
+            if not report.accepted:
+                raise GatewayError(report.message, "ABORTED")
+            self._checked = report.revision
+            self._replace(claim, _Claim(report.revision, registrations))
+
+
+def id_of(node: Optional[Node]) -> Optional[int]:
+    return None if node is None else node.id
