@@ -20,7 +20,7 @@ public class Join {
                 System.out.println("bootstrapping the cluster in epoch " + start.epoch());
             } else {
                 Node peer = start.members().get(0);
-                System.out.println("joining node " + peer.id() + " at " + peer.host() + ":" + peer.port());
+                System.out.println("joining node " + peer.id() + " at " + peer.address());
             }
         });
         System.out.println("node " + member.nodeId() + " is ready; press Ctrl-C to leave");

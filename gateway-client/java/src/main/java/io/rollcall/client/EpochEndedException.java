@@ -7,6 +7,8 @@ package io.rollcall.client;
 public final class EpochEndedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    private final int nodeId;
+    private final long epoch;
     private final boolean hasBeenReady;
 
     EpochEndedException(int nodeId, long epoch, boolean hasBeenReady) {
@@ -14,7 +16,19 @@ public final class EpochEndedException extends RuntimeException {
                 + (hasBeenReady
                         ? "stop the node, and delete its storage only if the namespace was reset on purpose"
                         : "discard what the node has created for that epoch, and start again"));
+        this.nodeId = nodeId;
+        this.epoch = epoch;
         this.hasBeenReady = hasBeenReady;
+    }
+
+    /** Returns the id of the node that must leave. */
+    public int nodeId() {
+        return nodeId;
+    }
+
+    /** Returns the epoch that has ended. */
+    public long epoch() {
+        return epoch;
     }
 
     /**

@@ -42,6 +42,11 @@ public final class EpochFile {
         return new EpochFile(directory.toAbsolutePath().resolve("rollcall-epoch"));
     }
 
+    /** Returns the absolute path of the file. */
+    public Path path() {
+        return file;
+    }
+
     /**
      * Returns the recorded epoch, or empty if the node has not created or joined a cluster yet.
      *

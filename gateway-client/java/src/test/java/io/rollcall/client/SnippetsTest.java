@@ -52,6 +52,7 @@ class SnippetsTest {
                 import io.rollcall.client.*;
                 import io.rollcall.client.testing.*;
                 import java.nio.file.*;
+                import java.time.*;
                 import java.util.*;
                 import javax.net.ssl.*;
 

@@ -1,5 +1,6 @@
 package io.rollcall.client.testing;
 
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.rollcall.v1.GetLeaderResponse;
@@ -137,11 +138,7 @@ final class FakeNamespace {
                 incrementEpoch();
             }
         }
-        return reply.setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch)
-                .build();
+        return withRevision(reply).build();
     }
 
     private boolean holdsUnconfirmedGrant(NodeInfo node) {
@@ -216,13 +213,25 @@ final class FakeNamespace {
     }
 
     private WatchNodesResponse header() {
-        return WatchNodesResponse.newBuilder()
+        return withRevision(WatchNodesResponse.newBuilder())
                 .setStateAgeMs(stateAgeMillis)
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch)
                 .build();
+    }
+
+    /** Sets the four fields that every type of reply has. */
+    private <B extends Message.Builder> B withRevision(B reply) {
+        Map.of(
+                        "revision",
+                        revision,
+                        "epoch",
+                        bootstrap.epoch(),
+                        "registry_id",
+                        "registry-" + registry,
+                        "branch",
+                        branch)
+                .forEach((name, value) ->
+                        reply.setField(reply.getDescriptorForType().findFieldByName(name), value));
+        return reply;
     }
 
     private LeaderState leaderState() {
@@ -339,15 +348,11 @@ final class FakeNamespace {
                 .putAllMetadata(request.getMetadataMap())
                 .setStatus("active")
                 .setIncarnation(request.getIncarnation()));
-        RegisterNodeResponse.Builder reply = RegisterNodeResponse.newBuilder()
+        RegisterNodeResponse.Builder reply = withRevision(RegisterNodeResponse.newBuilder())
                 .setStatus(isRetry ? "updated" : "registered")
                 .setNodeId(request.getNodeId())
                 .setIsBootstrap(request.getMemberOfEpoch() == 0 && bootstrap.isHeldBy(request.getIncarnation()))
                 .addAllNodes(nodesExcept(request.getNodeId()))
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch)
                 .setHeartbeatIntervalMs(heartbeatInterval.toMillis())
                 .setNodeTimeoutMs(heartbeatInterval.toMillis() * 10)
                 .setTerm(term);
@@ -390,20 +395,11 @@ final class FakeNamespace {
             vacateLeaderOf(node.getNodeId());
         }
         setBootstrap(next.withMember(request.getHasDisk() && isEligible(node)));
-        return ReportReadyResponse.newBuilder()
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch)
-                .build();
+        return withRevision(ReportReadyResponse.newBuilder()).build();
     }
 
     synchronized HeartbeatResponse heartbeat(HeartbeatRequest request) {
-        HeartbeatResponse.Builder reply = HeartbeatResponse.newBuilder()
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch);
+        HeartbeatResponse.Builder reply = withRevision(HeartbeatResponse.newBuilder());
         if (!isLive(request.getNodeId(), request.getIncarnation())) {
             return reply.setStatus("not_found")
                     .setEnded(endedSessions.getOrDefault(request.getIncarnation(), SessionEnd.SESSION_END_UNKNOWN))
@@ -421,13 +417,9 @@ final class FakeNamespace {
         if (live) {
             endSession(request.getNodeId(), SessionEnd.SESSION_END_REMOVED);
         }
-        return RemoveNodeResponse.newBuilder()
+        return withRevision(RemoveNodeResponse.newBuilder())
                 .setStatus(live ? "removed" : "not_found")
                 .setNodeId(request.getNodeId())
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch)
                 .build();
     }
 
@@ -447,65 +439,45 @@ final class FakeNamespace {
             leader = request.getLeaderId();
             publish(WatchChange.newBuilder().setLeader(leaderState()));
         }
-        UpdateLeaderResponse.Builder reply = UpdateLeaderResponse.newBuilder()
+        UpdateLeaderResponse.Builder reply = withRevision(UpdateLeaderResponse.newBuilder())
                 .setStatus(accepted ? "updated" : "failed")
                 .setTerm(term)
-                .setMessage(accepted ? "" : "term: " + request.getTerm() + " (expected: more than " + term + ")")
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch);
+                .setMessage(accepted ? "" : "term: " + request.getTerm() + " (expected: more than " + term + ")");
         return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();
     }
 
     synchronized GetLeaderResponse leader() {
-        GetLeaderResponse.Builder reply = GetLeaderResponse.newBuilder()
+        GetLeaderResponse.Builder reply = withRevision(GetLeaderResponse.newBuilder())
                 .setStateAgeMs(stateAgeMillis)
-                .setTerm(term)
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch);
+                .setTerm(term);
         NodeInfo leaderNode = nodes.get(leader);
         return (leaderNode == null ? reply : reply.setLeader(leaderNode)).build();
     }
 
     synchronized GetNodesResponse nodes(GetNodesRequest request) {
         int requesting = request.getRequestingNodeId() == 0 ? NO_NODE : request.getRequestingNodeId();
-        return GetNodesResponse.newBuilder()
+        return withRevision(GetNodesResponse.newBuilder())
                 .setStateAgeMs(stateAgeMillis)
                 .addAllNodes(nodesExcept(request.hasExcludedNodeId() ? request.getExcludedNodeId() : requesting))
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch)
                 .build();
     }
 
     synchronized GetStatsResponse stats() {
-        GetStatsResponse.Builder reply = GetStatsResponse.newBuilder()
+        GetStatsResponse.Builder reply = withRevision(GetStatsResponse.newBuilder())
                 .setStateAgeMs(stateAgeMillis)
                 .setTotalNodes(nodes.size())
                 .setActiveNodes(nodes.size())
                 .setBootstrapPolicy("once")
                 .setBootstrapInitiated(!bootstrap.isOpen())
-                .setTerm(term)
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch);
+                .setTerm(term);
         return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();
     }
 
     synchronized HealthCheckResponse health() {
-        return HealthCheckResponse.newBuilder()
+        return withRevision(HealthCheckResponse.newBuilder())
                 .setStateAgeMs(stateAgeMillis)
                 .setStatus("healthy")
                 .setVersion("fake")
-                .setRevision(revision)
-                .setEpoch(bootstrap.epoch())
-                .setRegistryId("registry-" + registry)
-                .setBranch(branch)
                 .build();
     }
 

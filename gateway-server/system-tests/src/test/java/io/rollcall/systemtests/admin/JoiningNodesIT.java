@@ -65,11 +65,11 @@ class JoiningNodesIT {
             StringWriter watched = new StringWriter();
             CompletableFuture<Void> watch =
                     CompletableFuture.runAsync(() -> run(watched, "node", "watch", "--count=6"));
-            await().until(() -> watched.toString().contains("node 1: creating the cluster"));
+            await().untilAsserted(() -> assertThat(watched.toString()).containsPattern("node 1 active .*: creating the cluster"));
             NodeCalls.reportReady(one, 1, 1);
             assertWaits("", "joining", "", "");
             assertLeaderMissing(0);
-            await().until(() -> watched.toString().contains("node 2: joining"));
+            await().untilAsserted(() -> assertThat(watched.toString()).containsPattern("node 2 active .*: joining"));
 
             for (int round = 0; round < 2; round++) {
                 NodeCalls.reportItself(one, 1);

@@ -25,6 +25,8 @@ import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GrpcLogLevel;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.Relay;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -355,6 +357,32 @@ class CommandLineIT {
         try (ChildProcess command = gateway.commandLine(node("alpha", 4), line.split(" "))) {
             command.awaitText(started);
             assertThat(command.terminate()).isZero();
+        }
+    }
+
+    @Test
+    void watch_afterAResync_showsThatANodeIsGone() throws Exception {
+        try (InProcessGateway first = GatewayBuilder.in(dir.resolve("resync"))
+                        .options("--store=memory")
+                        .start();
+                Relay relay = new Relay(first.port());
+                MemberChannel channel = NodeCalls.node(first, 1)) {
+            NodeCalls.register(channel, 1, 1);
+            Path watcher = first.certs().namespace("alpha").nodeDirectory(2);
+            try (Command json = command(watcher, "node", "watch", "--count=1", "--json", "--target", relay.target());
+                    Command text = command(watcher, "node", "watch", "--count=1", "--target", relay.target())) {
+                await().until(() -> json.lines().toString().contains("node/1")
+                        && text.lines().toString().contains("node 1 active"));
+                first.shutDown();
+                try (InProcessGateway empty = GatewayBuilder.in(dir.resolve("resync"))
+                        .options("--store=memory")
+                        .start()) {
+                    relay.redirect(empty.port());
+
+                    assertThat(json.awaitExit(EXIT_OK)).last().asString().endsWith("\"nodes\":[]}");
+                    assertThat(text.awaitExit(EXIT_OK)).last().asString().endsWith("node 1 is no longer listed");
+                }
+            }
         }
     }
 
