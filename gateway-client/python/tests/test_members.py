@@ -416,7 +416,7 @@ class MemberTest(GatewayCase):
             self.await_heartbeats(member, 3)
             self.assertEqual(1, leader_reports())
         with member._loop._call_lock:  # A lease that expires has the same effect, but takes longer.
-            member._loop._register_again(has_lost_lease=True)
+            member._loop._register_again(has_lost_lease=False)
         eventually(lambda: stats().leader_id == 1, "the leader is reported again")
         self.assertEqual([False], [node.joining for node in self.operator(self.gateway).nodes()])
 
@@ -448,7 +448,7 @@ class MemberTest(GatewayCase):
         self.assertEqual(((), True), (member.view.ready_members, self.file.has_been_ready()))
         with member._loop._call_lock, member._reports._lock:  # No report can correct the registration.
             member._loop.notifier.registered = lambda registration: None
-            member._loop._register_again(has_lost_lease=True)
+            member._loop._register_again(has_lost_lease=False)
             self.assertTrue(nodes()[0].unready)
         delayed = pb.ReportReadyRequest(node_id=1, incarnation=member._loop.incarnation, epoch=1)
         member._reports._calls.call(REPORT_READY, delayed)

@@ -71,7 +71,7 @@ def register(client, last_event):
 
 
 def watch(client):
-    """Reports each new status of a node. It polls the view, because older clients do not iterate over views."""
+    """Reports each new status of a node. It polls the view, because a baseline may not iterate over views."""
     watched, previous = client.watch(), set()
     while watched.view is None:
         time.sleep(POLL_INTERVAL)
