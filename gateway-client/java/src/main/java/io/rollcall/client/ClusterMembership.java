@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.concurrent.SystemScheduler;
 import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ public final class ClusterMembership {
                 GatewayClient.DEFAULT_REGISTRATION_TIMEOUT,
                 new SystemScheduler(),
                 new SecureRandom(),
-                DiscoverySession::new);
+                (calls, loop) -> new DiscoverySession(calls, loop, new SystemScheduler()));
         return session;
     }
 

@@ -2,6 +2,19 @@ package io.rollcall.client;
 
 import io.grpc.Channel;
 import io.grpc.Status;
+import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.ChannelPool;
+import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.client.internal.connection.GatewayChannel;
+import io.rollcall.client.internal.connection.Reads;
+import io.rollcall.client.internal.connection.Replies;
+import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.session.SessionLoop;
+import io.rollcall.client.internal.watch.WatchLoop;
 import io.rollcall.net.Host;
 import io.rollcall.net.Route;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -18,7 +31,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -59,7 +71,7 @@ public final class GatewayClient implements AutoCloseable {
     private final Supplier<PeerTls> peerTls;
     private final CopyOnWriteArrayList<NodeSession> sessions = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<ClusterMember> members = new CopyOnWriteArrayList<>();
-    private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<WatchLoop> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
         this(identity, pool, limits, () -> {}, () -> {
@@ -80,14 +92,6 @@ public final class GatewayClient implements AutoCloseable {
     /** Returns a new builder. It needs either a join token, or credentials and a gateway address. */
     public static GatewayClientBuilder builder() {
         return new GatewayClientBuilder();
-    }
-
-    /** Sends the report of an {@link UpdateCheck}. */
-    List<String> report(EnrollmentState state) {
-        HealthCheckRequest request = HealthCheckRequest.newBuilder()
-                .setEnrollmentVersion(state.version())
-                .build();
-        return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request).getRenewalAddressesList();
     }
 
     /** Returns the namespace that is named in the client's certificate. */
@@ -123,7 +127,7 @@ public final class GatewayClient implements AutoCloseable {
                 .min(Comparator.comparing(InetAddress::isLinkLocalAddress)
                         .thenComparing(InetAddress::isLoopbackAddress))
                 .map(Host::of)
-                .orElseThrow(() -> GatewayException.from(
+                .orElseThrow(() -> Failures.from(
                         Status.UNAVAILABLE.withDescription("cannot resolve or find a route to " + pool.targets())));
     }
 
@@ -227,50 +231,58 @@ public final class GatewayClient implements AutoCloseable {
                         identity.uri() + " is not a node; this operation requires a node certificate"));
     }
 
+    /** Like {@link #watch(WatchListener)}, but without a listener. */
+    public ClusterWatch watch() {
+        return watch(view -> {});
+    }
+
     /**
      * Watches the namespace until the watch is closed. Returns immediately. If the gateway is unavailable, the watch
-     * retries in the background.
+     * retries in the background. A member uses {@link ClusterMember#watch} instead.
      */
     public ClusterWatch watch(WatchListener listener) {
         return watch(listener, new SystemScheduler(), new SecureRandom());
     }
 
     ClusterWatch watch(WatchListener listener, SessionScheduler scheduler, RandomGenerator random) {
-        ClusterWatch watch = new ClusterWatch(calls, listener, scheduler, random, watches::remove);
-        watches.add(watch);
-        watch.start();
+        WatchLoop loop = new WatchLoop(calls, scheduler, random);
+        ClusterWatch watch = new ClusterWatch(loop, listener, loop::close);
+        watches.removeIf(WatchLoop::isClosed);
+        watches.add(loop);
+        loop.start();
         return watch;
     }
 
     /** Returns the namespace's nodes, including the caller. Nodes whose lease has expired are omitted. */
     public NodeList nodes() {
-        return NodeList.of(reads.read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));
+        return Replies.nodeList(
+                reads.read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));
     }
 
     /** Returns the cluster's leader, as reported to the gateway by the cluster's nodes. */
     public Leadership leader() {
-        return Leadership.of(
+        return Replies.leadership(
                 reads.read(GatewayServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.getDefaultInstance()));
     }
 
     /** Returns statistics for the namespace. */
     public Stats stats() {
-        return Stats.of(reads.read(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
+        return Replies.stats(reads.read(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
     }
 
     /** Returns the gateway's health. This call needs only the client certificate, so the token is not sent. */
     public Health health() {
-        return Health.of(
+        return Replies.health(
                 reads.read(GatewayServiceGrpc.getHealthCheckMethod(), HealthCheckRequest.getDefaultInstance()));
     }
 
     /**
-     * Removes a node, regardless of which session registered it. An operator may remove any node of the namespace. A
-     * node may remove only itself.
+     * Evicts a node, regardless of which session registered it. An operator may evict any node of the namespace. A
+     * node may evict only itself.
      *
      * @return whether the node existed
      */
-    public boolean remove(int nodeId) {
+    public boolean evict(int nodeId) {
         RemoveNodeRequest.Builder request =
                 RemoveNodeRequest.newBuilder().setNodeId(nodeId).setExplicitNodeId(nodeId);
         if (identity.nodeId().isPresent()) {
@@ -284,27 +296,6 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Reports to the gateway which node is the leader. The report uses the session that is currently registered for
-     * this client's node, even if another process created that session.
-     *
-     * <p><b>Not API.</b> This method is public only for Rollcall's command line, and may change in any release. An
-     * application calls {@link ClusterMember#reportLeader}.
-     *
-     * @param term the Raft term in which the leader was elected, at least 1
-     * @throws GatewayException if the gateway refused the call or was unreachable. A report with an outdated term does
-     *     not cause an exception; check {@link LeaderReport#accepted}.
-     * @throws IllegalStateException if the node is not registered, or the certificate does not belong to a node
-     */
-    public LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        int ownId = requireNodeId();
-        Node registered = nodes().find(ownId)
-                .orElseThrow(() -> new IllegalStateException("node " + ownId + " is not registered"));
-        return LeaderReport.of(calls.call(
-                GatewayServiceGrpc.getUpdateLeaderMethod(),
-                LeaderReport.request(leaderId, registered.incarnation(), term)));
-    }
-
-    /**
      * Resets the namespace's bootstrap state and increments its epoch, so that a new cluster can be bootstrapped.
      * Requires an operator certificate. The request names the epoch that it ends, so a retry at another address cannot
      * reset the namespace twice. Such a retry fails with the reason {@code EPOCH_MISMATCH}.
@@ -312,20 +303,16 @@ public final class GatewayClient implements AutoCloseable {
      * @param reason the reason to record in the audit log, 1 to 512 characters
      * @param force whether to reset even if nodes are still running. Members then leave their cluster, and
      *     other nodes register again.
+     * @param epoch the epoch to end, such as that of a {@link ClusterView}
      * @return the namespace's revision after the reset, which includes the new epoch
      */
-    public Revision resetBootstrap(String reason, boolean force) {
-        return resetBootstrap(reason, force, stats().revision().epoch());
-    }
-
-    /** Like {@link #resetBootstrap(String, boolean)}, but fails with {@code EPOCH_MISMATCH} unless this epoch is current. */
     public Revision resetBootstrap(String reason, boolean force, long epoch) {
         ResetBootstrapRequest request = ResetBootstrapRequest.newBuilder()
                 .setReason(reason)
                 .setForce(force)
                 .setEpoch(epoch)
                 .build();
-        return Revision.of(calls.call(GatewayServiceGrpc.getResetBootstrapMethod(), request));
+        return Replies.revision(calls.call(GatewayServiceGrpc.getResetBootstrapMethod(), request));
     }
 
     /**
@@ -344,7 +331,7 @@ public final class GatewayClient implements AutoCloseable {
     @Override
     public void close() {
         List.copyOf(members).forEach(ClusterMember::close);
-        List.copyOf(watches).forEach(ClusterWatch::close);
+        List.copyOf(watches).forEach(WatchLoop::close);
         List.copyOf(sessions).forEach(NodeSession::close);
         stopRenewals.run();
         pool.close();

@@ -1,6 +1,6 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.NodeInfo;
+import io.rollcall.net.HostPort;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param lastSeen when the gateway last received a heartbeat or registration from the node, on the gateway's wall clock
  * @param joinedAt when the node's current session began, on the gateway's wall clock
  * @param incarnation the number that identifies the node's current session
+ * @param revision the namespace's revision at which this entry last changed
  * @param epoch the bootstrap epoch in which the node registered
  * @param joining whether the node has not reported ready yet; see {@link ClusterMember}
  * @param unready whether the node has taken back its ready report; see {@link ClusterMember#setReady}
@@ -30,6 +31,7 @@ public record Node(
         Instant lastSeen,
         Instant joinedAt,
         long incarnation,
+        long revision,
         long epoch,
         boolean joining,
         boolean unready,
@@ -41,30 +43,13 @@ public record Node(
         metadata = Map.copyOf(metadata);
     }
 
+    /** Returns {@code host:port}, with an IPv6 address in brackets. */
+    public String address() {
+        return HostPort.text(host, port);
+    }
+
     /** Returns whether the node still holds a lease. A suspected node is live, and a failed node is not. */
     public boolean isLive() {
         return status != NodeStatus.FAILED;
-    }
-
-    static Node of(NodeInfo info) {
-        return new Node(
-                info.getNodeId(),
-                info.getIpAddress(),
-                info.getPort(),
-                info.getCapabilitiesList(),
-                info.getMetadataMap(),
-                NodeStatus.of(info.getStatus()),
-                WireTime.instant(info.getLastSeen()),
-                WireTime.instant(info.getJoinTimestamp()),
-                info.getIncarnation(),
-                info.getEpoch(),
-                info.getJoining(),
-                info.getUnready(),
-                !info.getLeaderIneligible(),
-                Optional.of(info.getClientVersion()).filter(version -> !version.isEmpty()));
-    }
-
-    static List<Node> listOf(List<NodeInfo> infos) {
-        return infos.stream().map(Node::of).toList();
     }
 }

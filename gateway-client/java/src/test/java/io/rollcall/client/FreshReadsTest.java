@@ -13,6 +13,14 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.ChannelPool;
+import io.rollcall.client.internal.connection.Dialer;
+import io.rollcall.client.internal.connection.PlaintextDialer;
+import io.rollcall.client.internal.connection.ReadPosition;
+import io.rollcall.client.internal.connection.Reads;
+import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.credentials.SpiffeId;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
 import io.rollcall.v1.GetLeaderRequest;
@@ -157,7 +165,7 @@ class FreshReadsTest {
         client.nodes();
         client.leader();
         client.stats();
-        ClusterWatch watch = watch(new WatchListener() {});
+        ClusterWatch watch = watch(view -> {});
         await().until(() -> watch.view().isPresent());
 
         Position written = Position.newBuilder()
@@ -192,7 +200,7 @@ class FreshReadsTest {
     void r2_client_movesToTheFreshestGateway(String operation, String description, long age) {
         connect(description);
         if (operation.equals("watch")) {
-            ClusterWatch watch = watch(new WatchListener() {});
+            ClusterWatch watch = watch(view -> {});
             await().until(() -> watch.age()
                     .filter(it -> it.toSeconds() >= age && it.toSeconds() < age + 50)
                     .isPresent());
@@ -231,6 +239,9 @@ class FreshReadsTest {
         connect("1@0");
         List<Duration> ages = new CopyOnWriteArrayList<>();
         ClusterWatch watch = watch(new WatchListener() {
+            @Override
+            public void viewChanged(ClusterView view) {}
+
             @Override
             public void stalenessChanged(Duration age) {
                 ages.add(age);
