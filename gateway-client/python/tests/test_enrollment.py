@@ -25,7 +25,7 @@ from harness import (
     long_form,
     untrusted_files,
 )
-from rollcall import CredentialsError, EpochFile, GatewayClient, GatewayError, SessionState, enroll
+from rollcall import EnrollmentError, EpochFile, GatewayClient, GatewayError, SessionState, enroll
 from rollcall._enrollment import enroll_with_any_id
 from test_renewal import edit_state, make_due, renew_now
 from test_sessions import RecordingListener
@@ -73,7 +73,7 @@ class EnrollmentTest(GatewayCase):
         return self.directory(name)
 
     def assert_fails(self, token, reason, fragment, timeout=TIMEOUT):
-        with self.assertRaises(GatewayError) as raised:
+        with self.assertRaises(EnrollmentError) as raised:
             enroll(token, self.directory("refused"), timeout=timeout)
         logging.info("%s", raised.exception)
         self.assertEqual(reason, raised.exception.reason, raised.exception)
@@ -165,7 +165,7 @@ class EnrollmentTest(GatewayCase):
             with mock.patch("rollcall._enrollment._log") as log:
                 enroll(token, directory, timeout=TIMEOUT, replace=kind in ("replace", "other-namespace"))
             self.assertIn(expected, ("unverified",) if log.warning.called else ("kept", "renewed", "enrolled"))
-        except (GatewayError, CredentialsError) as e:
+        except EnrollmentError as e:
             self.assertIn(expected, str(e).replace("enrolled", ""))
 
         self.assertEqual(uses + (expected == "enrolled"), self.uses(token))
@@ -204,7 +204,7 @@ class EnrollmentTest(GatewayCase):
             self.enroll(token, f"{node}-successor")
             return token, directory
 
-        self.assertRaisesRegex(GatewayError, "identity_in_use", enroll_with_any_id, *lose_id("10"), TIMEOUT)
+        self.assertRaisesRegex(EnrollmentError, "identity_in_use", enroll_with_any_id, *lose_id("10"), TIMEOUT)
 
         token, directory = lose_id("20", ephemeral=True)
         with GatewayClient(credentials=enroll_with_any_id(token, directory, TIMEOUT), timeout=TIMEOUT) as client:
@@ -212,7 +212,7 @@ class EnrollmentTest(GatewayCase):
 
         self.gateway.administer(f"/{self.name}/revoke-nodes", nodes=["21"], reason="test")
         token = self.token(ephemeral=True)
-        self.assertRaisesRegex(GatewayError, "identity_revoked", enroll_with_any_id, token, directory, TIMEOUT)
+        self.assertRaisesRegex(EnrollmentError, "identity_revoked", enroll_with_any_id, token, directory, TIMEOUT)
 
     def test_each_refusal_has_its_own_message(self):
         expired = self.token(lifetime=1)
@@ -229,7 +229,7 @@ class EnrollmentTest(GatewayCase):
             with mock.patch("rollcall._enrollment.retry_delay", return_value=TIMEOUT):
                 self.assertTrue(self.assert_fails(valid, "clock_skew", "clock").is_transient)
         for port, evidence in ((self.gateway.port, "node port"), (self.gateway.console_port, "HTTP status")):
-            self.assert_fails(with_addresses(valid, f"localhost:{port}"), None, evidence)
+            self.assert_fails(with_addresses(valid, f"localhost:{port}"), "wrong_port", evidence)
         eventually(lambda: time.time() > expired_by, "the token has expired")
         self.assert_fails(expired, "join_token_expired", "expired")
         self.enroll(valid, "refused")

@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import pickle
 import socket
 import ssl
 import tempfile
@@ -14,7 +15,7 @@ from unittest import mock
 
 from fake_enrollment import SECRET, FakeEnrollment, pin_of, with_addresses
 from harness import TIMEOUT, shared_files, untrusted_files
-from rollcall import CredentialsError, GatewayError, enroll
+from rollcall import CredentialsError, EnrollmentError, enroll
 from rollcall._https import Deadline
 from rollcall._join_token import JoinToken
 
@@ -48,7 +49,7 @@ class FakeEnrollmentCase(unittest.TestCase):
 
 
 class EnrollmentFaultTest(FakeEnrollmentCase):
-    def assert_fails(self, fragment, token=None, error=GatewayError, timeout=TIMEOUT, **arguments):
+    def assert_fails(self, fragment, token=None, error=EnrollmentError, timeout=TIMEOUT, **arguments):
         try:
             enroll(token or self.server.token, self.directory, timeout=timeout, **arguments)
         except error as e:
@@ -113,6 +114,12 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         with mock.patch("rollcall._enrollment.Deadline", wraps=Deadline) as deadline, self.assertLogs("rollcall"):
             enroll(with_addresses(self.server.token, "localhost:1", "localhost:2"), self.directory, timeout=9)
         self.assertEqual([3, 3, 3], [call.args[0] for call in deadline.call_args_list])
+
+    def test_an_error_keeps_its_fields_when_it_is_pickled(self):
+        error = self.assert_fails("localhost:1", with_addresses(self.server.token, "localhost:1"), timeout=0)
+        copy = pickle.loads(pickle.dumps(error))
+        self.assertIsInstance(copy, CredentialsError)
+        self.assertEqual((str(error), "unreachable", True), (str(copy), copy.reason, copy.is_transient))
 
     def test_server_text_is_escaped_and_truncated(self):
         self.server.refuse(403, "join_token_unknown", f"\x1b[2J{SECRET}" + "x" * 10_000)
@@ -198,7 +205,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
     def test_a_key_that_has_lost_its_state_is_never_sent_with_a_token(self):
         enroll(self.server.token, self.directory, timeout=TIMEOUT)
         (self.directory / "current" / "enrollment.json").unlink()
-        self.assert_fails("use an empty directory", error=CredentialsError)
+        self.assert_fails("enrollment.json is missing", error=CredentialsError)
         self.assertEqual(1, len(self.server.claims))
 
     def test_only_an_authenticated_refusal_of_an_unknown_or_expired_key_causes_an_enrollment(self):
@@ -214,10 +221,10 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assert_fails("identity_revoked", replace=True)
         self.server.refuse(403, "key_expired")
         (self.directory / "ca.pem").write_text((shared_files()[0].certs / "gateway" / "ca.pem").read_text())
-        self.assert_fails("was not issued by a CA in")
+        self.assertEqual("untrusted_server", self.assert_fails("was not issued by a CA in").reason)
         (self.directory / "ca.pem").write_text(self.server.ca)
         with read_only(self.directory):
-            self.assert_fails("cannot write the credentials", error=CredentialsError)
+            self.assertEqual("directory_unwritable", self.assert_fails("cannot write the credentials").reason)
         self.assertEqual([], kept_identities())
 
         refuse, before = self.server.respond, os.readlink(self.directory / "current")

@@ -75,7 +75,8 @@ class TransportTests:
 
     def copy(self, directory):
         """Returns a copy that is not renewed."""
-        return shutil.copytree(directory, Path(tempfile.mkdtemp(dir=self.directory)), dirs_exist_ok=True)
+        state = shutil.ignore_patterns("enrollment.json")
+        return shutil.copytree(directory, Path(tempfile.mkdtemp(dir=self.directory)), ignore=state, dirs_exist_ok=True)
 
     def tls(self, directory):
         return self.client_of(directory, self.gateway.target).peer_tls()
@@ -454,6 +455,35 @@ class SslPeerTlsTest(TransportTests, GatewayCase):
         self.assertRaisesRegex(ssl.SSLError, "operator/admin", transfer, operator.client_context(1))
         self.assertRaisesRegex(ssl.SSLError, "expected: node 3", transfer, tls.client_context(3))
         self.assertEqual(MARKER, transfer(tls.client_context(1)))
+
+    def test_each_context_keeps_its_own_alpn_protocols_through_a_renewal(self):
+        def handshake(context, connection):
+            with context.wrap_socket(connection) as peer:
+                peer.sendall(b"x")
+                peer.recv(1)
+                return peer.selected_alpn_protocol(), peer.getpeercert(binary_form=True)
+
+        async def negotiate(context):
+            async with await asyncio.start_server(lambda _, out: out.close(), "127.0.0.1", 0, ssl=context) as server:
+                reader, writer = await asyncio.open_connection(*server.sockets[0].getsockname(), ssl=client)
+                protocol = writer.get_extra_info("ssl_object").selected_alpn_protocol()
+                with contextlib.closing(writer):
+                    await reader.read()
+                return protocol
+
+        directory = self.enroll("node/1")
+        tls = self.tls(directory)
+        client, servers = tls.client_context(1), {name: tls.server_context() for name in ("h2", "http/1.1", None)}
+        client.set_alpn_protocols(["h2", "http/1.1"])
+        for name in ("h2", "http/1.1"):
+            servers[name].set_alpn_protocols([name])
+        for _ in range(2):
+            latest = ssl.PEM_cert_to_DER_cert(certificate(directory).pem)
+            for name, server in servers.items():
+                with ThreadPoolExecutor(2) as sides:
+                    self.assertEqual({(name, latest)}, set(sides.map(handshake, (client, server), socket.socketpair())))
+                self.assertEqual(name, asyncio.run(negotiate(server)))
+            renew_now(directory)
 
     def test_mistakes_are_reported_before_any_connection(self):
         directory = self.issue(1)

@@ -14,7 +14,7 @@ from unittest import mock
 
 from fake_enrollment import with_addresses
 from harness import TIMEOUT, GatewayCase, eventually, long_form, needs, reserve_ports, untrusted_files
-from rollcall import GatewayClient, GatewayError, enroll
+from rollcall import EnrollmentError, GatewayClient, GatewayError, enroll
 from test_enrollment_faults import FakeEnrollmentCase
 from test_renewal import make_due
 
@@ -49,7 +49,7 @@ class ProxyRuleTest(FakeEnrollmentCase):
             with GatewayClient(target, untrusted_files().node(1), timeout=TIMEOUT) as client:
                 with self.assertRaises(GatewayError) as call:
                     client.stats()
-            with self.assertRaises(GatewayError) as enrollment:
+            with self.assertRaises(EnrollmentError) as enrollment:
                 enroll(with_addresses(self.server.token, target), self.directory, timeout=0)
         return call.exception, enrollment.exception
 

@@ -15,10 +15,11 @@ from cryptography import x509
 from fake_enrollment import decode
 from fake_gateway import FakeGateway
 from harness import TIMEOUT, eventually, untrusted_files
-from rollcall import CredentialsError, GatewayClient, GatewayError, enroll
+from rollcall import CredentialsError, EnrollmentError, GatewayClient, GatewayError, enroll
 from rollcall._credentials import Validity
-from rollcall._enrolled_directory import EnrolledDirectory, EnrollmentState
+from rollcall._enrolled_directory import EnrolledDirectory
 from rollcall._enrollment import renew
+from rollcall._enrollment_state import EnrollmentState
 from rollcall._renewal_schedule import RenewalSchedule
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
@@ -179,6 +180,28 @@ class RenewalTest(FakeEnrollmentCase):
         self.assertRaisesRegex(GatewayError, "UNAUTHENTICATED", self.client().stats)
         self.await_requests(2)
 
+    def test_a_running_client_repairs_its_directory(self):
+        self.enroll()
+        client = self.client()
+        for name in ("current", "cert.pem", "current/token.jwt"):
+            (self.directory / name).unlink()
+            eventually(lambda: EnrolledDirectory(self.directory).damage() is None, f"the repair of {name}")
+            client.stats()
+        self.assertEqual(4, len(self.server.claims))
+
+    @mock.patch("rollcall._renewal_schedule.RenewalSchedule.record_failure", lambda self, _: self._schedule(86_400))
+    def test_a_repair_that_fails_halfway_keeps_its_retry_delay(self):
+        def replace(source, target, real=os.replace):
+            real(source, target if target.name == "current" else target / "impossible")
+
+        self.enroll()
+        (self.directory / "bundle.pem").unlink()
+        with mock.patch("os.replace", replace), self.assertLogs("rollcall"), self.client() as client:
+            directory = client._renewal._directory
+            with mock.patch.object(directory, "stamp", wraps=directory.stamp) as polls:
+                eventually(lambda: polls.call_count >= 5, "five polls")
+        self.assertEqual(3, len(self.server.claims), "the enrollment, the constructor and the thread")
+
     def move(self):
         """Makes later renewals announce another gateway, and returns that gateway."""
         moved = FakeGateway(untrusted_files())
@@ -294,7 +317,7 @@ class RenewalTest(FakeEnrollmentCase):
         state = self.directory / "enrollment.json"
         state.write_text(state.read_text().replace("node/1", "node/2"))
         self.assertRaisesRegex(CredentialsError, "now enrolled as node/2", self.client().stats)
-        self.assertRaisesRegex(GatewayError, "cannot change its identity", renew_now, self.directory)
+        self.assertRaisesRegex(EnrollmentError, "cannot change its identity", renew_now, self.directory)
 
     def test_only_old_credentials_before_the_previous_ones_are_deleted(self):
         self.enroll()

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from ._credentials import Credentials
     from ._enrollment import enroll
     from ._epoch_file import EpochFile
-    from ._errors import CredentialsError, EpochEndedError, GatewayError
+    from ._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
     from ._member import ClusterMember
     from ._model import ClusterStart, Health, Leadership, Node, NodeList, Registration, Revision, Stats
     from ._peer_tls import PeerTls
@@ -43,6 +43,7 @@ __all__ = [
     "ClusterWatch",
     "Credentials",
     "CredentialsError",
+    "EnrollmentError",
     "EpochEndedError",
     "EpochFile",
     "GatewayClient",

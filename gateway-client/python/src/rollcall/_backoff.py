@@ -3,7 +3,7 @@
 import random
 from typing import Union
 
-from ._errors import CredentialsError, GatewayError
+from ._errors import CredentialsError, EnrollmentError, GatewayError
 
 Failure = Union[GatewayError, CredentialsError]
 
@@ -19,6 +19,8 @@ _MIN_RETRIES_PER_LEASE = 5
 
 
 def needs_intervention(failure: Failure) -> bool:
+    if isinstance(failure, EnrollmentError):
+        return not failure.is_transient
     return not isinstance(failure, GatewayError) or failure._needs_intervention
 
 

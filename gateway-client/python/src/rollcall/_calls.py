@@ -22,6 +22,8 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
+# How long a refused stream waits for the renewal of its credentials before it reports an outage, in seconds.
+_STREAM_RENEWAL_TIMEOUT = 3.0
 _REFUSED_CREDENTIALS = ("UNAUTHENTICATED", "UNAVAILABLE")  # A refused TLS handshake is a permanent UNAVAILABLE.
 # An address's share is at least a third of the remaining time, however many addresses there are.
 MAX_SHARES = 3
@@ -156,9 +158,10 @@ class Calls:
                     return connection, future.result()
                 if connection is current:
                     current = None
-                    if connection.is_retired:
+                    was_retired = connection.is_retired
+                    failure = self.record_failure(connection, error, deadline - time.monotonic())
+                    if was_retired or self._has_renewed_since(connection):
                         tried.discard(connection.endpoint)
-                    failure = self.record_failure(connection, error)
                 else:  # This attempt was recorded when it exceeded its share.
                     failure = _explain(connection, error)
                 failure.__cause__ = error
@@ -213,11 +216,17 @@ class Calls:
         for observer in observers:
             observer(revision)
 
-    def record_failure(self, connection: Connection, error: grpc.RpcError) -> GatewayError:
-        """Records a failed call or stream, fails over if necessary, and returns an error that explains the cause."""
+    def record_failure(
+        self, connection: Connection, error: grpc.RpcError, timeout: float = _STREAM_RENEWAL_TIMEOUT
+    ) -> GatewayError:
+        """Records a failed call or stream, fails over if necessary, and returns an error that explains the cause.
+
+        If the gateway has refused enrolled credentials, waits up to ``timeout`` seconds for their renewal.
+        """
         failure = _explain(connection, error)
         if connection.is_retired:  # The client itself closed this connection, so there is no reason to fail over.
             return GatewayError(str(failure), "UNAVAILABLE", failure.reason, failure.retry_after, is_transient=True)
+        needs_renewal = failure.code == "UNAUTHENTICATED"
         if failure.code == "DEADLINE_EXCEEDED":
             self.record_missed_deadline(connection)
         elif failure.reason == "GATEWAY_BEHIND":
@@ -228,10 +237,28 @@ class Calls:
             is_transport_failure = failure.reason is None
             self.connections.fail_over_from(connection, is_dead=is_transport_failure)
             if is_transport_failure and not connection.has_responded:
-                failure = self._with_diagnosis(connection, failure)
+                fault = diagnose(
+                    connection.endpoint, self.connections.credentials._resolved(), self.connections.server_name
+                )
+                if fault is not None:
+                    needs_renewal = fault.needs_renewal
+                    failure = GatewayError(
+                        fault.text,
+                        failure.code,
+                        reason=fault.reason,
+                        retry_after=failure.retry_after,
+                        is_transient=fault.is_transient,
+                    )
         if self._renewal is not None and failure._needs_intervention and failure.code in _REFUSED_CREDENTIALS:
             self._renewal.record_refusal()
+            if needs_renewal:
+                failure = self._renewal.await_renewal_after(failure, timeout)
+                if self._has_renewed_since(connection):
+                    return GatewayError(f"{failure}; retrying with the renewed credentials", "UNAVAILABLE")
         return failure
+
+    def _has_renewed_since(self, connection: Connection) -> bool:
+        return self._renewal is not None and self.connections.has_renewed_since(connection)
 
     def record_missed_deadline(self, connection: Connection) -> None:
         """Records a timeout and fails over to the next address.
@@ -242,12 +269,6 @@ class Calls:
         connection.missed_deadlines += 1
         is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES
         self.connections.fail_over_from(connection, is_dead, try_each_address=True)
-
-    def _with_diagnosis(self, connection: Connection, failure: GatewayError) -> GatewayError:
-        fault = diagnose(connection.endpoint, self.connections.credentials, self.connections.server_name)
-        if fault is None:
-            return failure
-        return GatewayError(fault.text, failure.code, fault.reason, failure.retry_after, fault.is_transient)
 
 
 def _explain(connection: Connection, error: grpc.RpcError) -> GatewayError:

@@ -18,7 +18,9 @@ from ._calls import (
 from ._connections import Connections
 from ._credentials import Credentials
 from ._description import NodeDescription
-from ._enrolled_directory import EnrolledDirectory, EnrollmentState
+from ._enrolled_directory import EnrolledDirectory
+from ._enrollment import repair
+from ._enrollment_state import EnrollmentState
 from ._epoch_file import EpochFile
 from ._hosts import canonical
 from ._member import ClusterMember
@@ -56,7 +58,8 @@ class GatewayClient:
 
     If the directory is enrolled (see :func:`enroll`), the client follows the gateways' addresses unless given targets,
     and a background thread renews the credentials until :meth:`close`. A call with expired credentials waits for their
-    renewal. A read-only directory is not renewed, but only reloaded.
+    renewal. A read-only directory is not renewed, but only reloaded. The constructor repairs a copied or damaged
+    directory, which blocks for about ``timeout``. It raises :class:`EnrollmentError` if the files remain unusable.
 
     A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has lost
     contact with etcd, the client moves to a gateway with fresher state. If there is none, results report their ``age``
@@ -89,10 +92,12 @@ class GatewayClient:
         path = credentials._enrolled_directory()
         enrolled = None if path is None else EnrolledDirectory(path)
         has_explicit_targets = targets is not None
-        if targets is None:
-            targets = () if enrolled is None else EnrollmentState.read(enrolled.require_current()).targets
-        requested = [targets] if isinstance(targets, str) else targets
+        requested = [targets] if isinstance(targets, str) else () if targets is None else targets
         addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
+        if enrolled is not None:
+            repair(enrolled, addresses, timeout)
+            if targets is None:
+                addresses = list(dict.fromkeys(EnrollmentState.read(enrolled.require_current()).targets))
         if not addresses:
             raise ValueError("no target address was given (expected: at least one host:port, or an enrolled directory)")
         self._connections = Connections(addresses, credentials, server_name)

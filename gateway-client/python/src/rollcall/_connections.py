@@ -130,7 +130,8 @@ class Connections:
         self._server_name = server_name
         self._stamp = credentials._stamp()
         files = credentials._resolved()
-        self._is_enrolled = files != credentials  # Expired credentials of an enrolled node are renewed before a call.
+        # Expired credentials of an enrolled node are renewed before a call.
+        self._is_enrolled = credentials._enrolled_directory() is not None
         self._token = Token(files.token)
         self._token.header()
         # The gateway decides whether the credentials have expired, because this machine's clock may be wrong.
@@ -229,6 +230,11 @@ class Connections:
             retired = self._reload_credentials()
         for old in retired:
             old.retire()
+
+    def has_renewed_since(self, connection: Connection) -> bool:
+        """Returns whether an enrolled directory has newer credentials than those of the connection."""
+        self.reload()
+        return connection._token is not self._token
 
     def follow(self, targets: Sequence[str]) -> None:
         """Replaces the addresses. Keeps the preferred one if it is listed, because a new gateway may not run yet."""

@@ -14,19 +14,19 @@ from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar, Union
 
 from . import _arguments
 from ._certificate import Certificate, certificates, pem_blocks
+from ._enrollment_state import current_issue, is_enrolled
 from ._errors import CredentialsError
+from ._files import file_stamp, read_file
 
 SPIFFE_ID = re.compile(
     r"spiffe://(?P<domain>[A-Za-z0-9._-]+)/ns/(?P<namespace>[a-z0-9-]+)"
     r"/(?:node/(?P<node>0|[1-9][0-9]*)|(?:operator|reader)/[A-Za-z0-9._-]+)"
 )
 _log = logging.getLogger("rollcall")
-_MAX_FILE_BYTES = 1 << 20
 # The gateway accepts tokens up to this length. The client checks the length itself, because a much longer token makes
 # the gateway close the connection without an error message.
 _MAX_TOKEN_LENGTH = 4096
 _MAX_WARNING_PERIOD = timedelta(days=1)
-ENROLLMENT_STATE = "enrollment.json"
 
 T = TypeVar("T")
 
@@ -110,7 +110,7 @@ class Credentials:
         """Returns the directory of these files if it is enrolled, in which case a client renews the files."""
         base = self.certificate.parent
         standard = (base / "cert.pem", base / "key.pem", base / "token.jwt")
-        return base if (self.certificate, self.key, self.token) == standard and current_issue(base) else None
+        return base if (self.certificate, self.key, self.token) == standard and is_enrolled(base) else None
 
     def _resolved(self) -> "Credentials":
         """Returns paths that a renewal does not change, which keeps a bound token with its certificate."""
@@ -138,11 +138,11 @@ class Credentials:
 
     def _stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
         """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
-        return tuple(_stamp(path) for path in (self.certificate, self.key, self.ca_certificates))
+        return tuple(file_stamp(path) for path in (self.certificate, self.key, self.ca_certificates))
 
     def _stamp_with_token(self) -> Tuple[Tuple[int, int, int, int], ...]:
         """Returns a value that changes when the certificate, key, CA or token file is replaced or modified."""
-        return (*self._stamp(), _stamp(self.token))
+        return (*self._stamp(), file_stamp(self.token))
 
 
 class Token:
@@ -172,7 +172,7 @@ class Token:
             return self._validity
 
     def _reload_if_changed(self) -> None:
-        stamp = _stamp(self._path)
+        stamp = file_stamp(self._path)
         if stamp != self._stamp or not self._text:
             self._stamp = stamp
             self._read()
@@ -191,15 +191,6 @@ class Token:
         expires_at = _time(text, "exp")
         issued_at = _time(text, "iat") or datetime.now(timezone.utc)
         self._validity = None if expires_at is None else Validity(self._path, issued_at, expires_at)
-
-
-def current_issue(directory: Path) -> Optional[Path]:
-    """Returns the ``issued-…`` directory with the latest credentials, or None if the directory is not enrolled."""
-    try:
-        issued = directory / os.readlink(directory / "current")
-    except OSError:
-        return None
-    return issued if os.path.exists(issued / ENROLLMENT_STATE) else None
 
 
 def read_ca_certificates(path: Path) -> str:
@@ -236,7 +227,7 @@ def _first_existing(*paths: Path) -> Path:
 
 
 def _time(jwt: str, claim: str) -> Optional[datetime]:
-    seconds: Any = _claims(jwt).get(claim)
+    seconds: Any = jwt_claims(jwt).get(claim)
     try:
         return datetime.fromtimestamp(float(seconds), timezone.utc)
     except (TypeError, ValueError, OverflowError, OSError):
@@ -252,7 +243,7 @@ def parse_jwt(path: Path, content: bytes) -> str:
     return text
 
 
-def _claims(jwt: str) -> Dict[str, Any]:
+def jwt_claims(jwt: str) -> Dict[str, Any]:
     payload = jwt.split(".")[1]
     try:
         claims = json.loads(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)))
@@ -288,29 +279,6 @@ def _require_valid_now(path: Path, certificate: Certificate) -> None:
         raise CredentialsError(
             f"{path} is not valid until {certificate.not_before:%Y-%m-%d %H:%M:%S} UTC; check this machine's clock"
         )
-
-
-def read_file(path: Path) -> bytes:
-    try:
-        with open(path, "rb") as file:
-            content = file.read(_MAX_FILE_BYTES + 1)
-    except FileNotFoundError as e:
-        raise CredentialsError(
-            f"cannot read {path}: No such file; check the path, or create the credentials with 'rollcall enroll'"
-        ) from e
-    except OSError as e:
-        raise CredentialsError(f"cannot read {path}: {e.strerror}") from e
-    if len(content) > _MAX_FILE_BYTES:
-        raise CredentialsError(f"{path} is too large for a credential file (expected: at most {_MAX_FILE_BYTES} bytes)")
-    return content
-
-
-def _stamp(path: Path) -> Tuple[int, int, int, int]:
-    try:
-        status = os.stat(path)
-    except OSError:
-        return (0, 0, 0, 0)  # Ignore the error here. Reading the file will fail too, and read_file() reports the cause.
-    return (status.st_mtime_ns, status.st_ctime_ns, status.st_size, status.st_ino)
 
 
 def reject_encrypted_key() -> str:

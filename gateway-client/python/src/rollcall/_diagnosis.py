@@ -32,6 +32,7 @@ class Fault:
     text: str
     is_transient: bool
     reason: Optional[str] = None
+    needs_renewal: bool = False
 
 
 def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional[str]) -> Optional[Fault]:
@@ -135,6 +136,7 @@ def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials, is_auth
         return Fault(
             f"gateway {target} refuses {credentials.certificate}: the certificate has expired; obtain a new one",
             False,
+            needs_renewal=True,
         )
     if "CERTIFICATE_REVOKED" in reason:
         return Fault(
@@ -149,6 +151,7 @@ def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials, is_auth
             f"gateway {target} refuses {credentials.certificate} ({_readable(reason)}): check the certificate's CA,"
             " name and revocation status; the gateway's log and console show the exact reason",
             False,
+            needs_renewal=True,
         )
     if is_plaintext(e):
         return Fault(f"gateway {target} does not speak TLS on this port; use the node port (8090 by default)", False)

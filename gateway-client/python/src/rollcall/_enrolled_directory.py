@@ -5,19 +5,30 @@ Several processes, also of the Java client, may renew one directory concurrently
 """
 
 import contextlib
-import json
+import hashlib
 import os
 import secrets
 import shutil
+import ssl
 import stat
-from dataclasses import asdict, dataclass
+import time
 from pathlib import Path
-from typing import Any, Callable, Iterator, Mapping, Optional, Tuple
+from typing import Callable, Iterator, Mapping, NamedTuple, Optional
 
-from ._credentials import ENROLLMENT_STATE, current_issue, read_file
-from ._errors import CredentialsError
-from ._files import sync_directory
-from ._hosts import address_list
+from ._credentials import jwt_claims, parse_jwt, read_ca_certificates, read_certificates
+from ._enrollment_state import (
+    ENROLLMENT_STATE,
+    EnrollmentState,
+    current_issue,
+    current_target,
+    first_readable,
+    is_enrolled,
+    link_target,
+    sources,
+)
+from ._errors import CredentialsError, EnrollmentError
+from ._files import file_stamp, read_file, sync_directory
+from ._node_key import NodeKey, base64url
 
 _LINKED_FILES = ("cert.pem", "token.jwt", "ca.pem", "bundle.pem", ENROLLMENT_STATE)
 _RESERVED_NAMES = (*_LINKED_FILES, "current", "tls.crt", "tls.key")
@@ -27,68 +38,89 @@ _SHARED_WITH_GROUP = stat.S_ISGID | stat.S_IXGRP
 _MIN_AGE_TO_DELETE = 60.0
 
 
-@dataclass(frozen=True)
-class EnrollmentState:
-    """The content of ``enrollment.json``."""
+class Damage(NamedTuple):
+    """A fault that a renewal repairs. ``is_usable`` is true if a client can connect in the meantime."""
 
-    namespace: str
-    identity: str
-    targets: Tuple[str, ...]
-    enroll_addresses: Tuple[str, ...]
-    renew_at: int
-    join_token_id: Optional[str] = None
-    kubernetes_token_file: Optional[str] = None
-    version: str = ""
-
-    @classmethod
-    def read(cls, issued: Path) -> "EnrollmentState":
-        """Reads the state in an ``issued-…`` directory. Raises CredentialsError."""
-        path = issued / ENROLLMENT_STATE
-        try:
-            fields: Any = json.loads(read_file(path))
-            return cls(
-                fields["namespace"],
-                fields["identity"],
-                address_list(fields["targets"]),
-                address_list(fields["enroll_addresses"]),
-                int(fields["renew_at"]),
-                fields.get("join_token_id"),
-                fields.get("kubernetes_token_file"),
-                str(fields["version"]),
-            )
-        except (ValueError, KeyError, TypeError, OverflowError) as e:
-            raise CredentialsError(f"{path} is damaged; enroll again, into an empty directory") from e
-
-    def to_json(self) -> str:
-        return json.dumps({name: value for name, value in asdict(self).items() if value is not None}, indent=2) + "\n"
+    description: str
+    is_usable: bool
 
 
 class EnrolledDirectory:
-    """A directory that is enrolled, or is about to be. Methods that write raise CredentialsError."""
+    """A directory that is enrolled, or is about to be. Methods that write raise EnrollmentError."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self.key = path / "key.pem"
 
     def current(self) -> Optional[Path]:
-        return current_issue(self.path)
+        """Returns None if the directory is not enrolled. Raises CredentialsError if it has lost its state."""
+        return self.require_current() if is_enrolled(self.path) else None
 
     def require_current(self) -> Path:
-        issued = self.current()
+        issued = current_issue(self.path)
         if issued is None:
-            raise CredentialsError(f"{self.path} is no longer enrolled; enroll again, into an empty directory")
+            raise self._lost(ENROLLMENT_STATE)
         return issued
+
+    def gateway_ca(self) -> Path:
+        """Prefers the file that connections use, which an operator may have replaced. Raises CredentialsError."""
+        file = first_readable((each / "ca.pem" for each in (self.path, *sources(self.path))), read_ca_certificates)
+        if file is None:
+            raise self._lost("ca.pem")
+        return file
+
+    def read_key(self) -> NodeKey:
+        if not os.path.exists(self.key):
+            raise self._lost("key.pem")
+        return NodeKey(self.key, read_file(self.key))
+
+    def _lost(self, name: str) -> CredentialsError:
+        return CredentialsError(
+            f"{self.path / name} is missing, unreadable or damaged; restore it, or enroll an empty directory with a"
+            " token from 'rollcall join-token create --node-id'"
+        )
+
+    def stamp(self) -> object:
+        """Returns a value that changes with each renewal, and when a file is damaged."""
+        return current_target(self.path), [file_stamp(self.path / name) for name in (*_LINKED_FILES, "key.pem")]
+
+    def damage(self) -> Optional[Damage]:
+        """Returns None if the directory is intact. Raises CredentialsError if it has lost its state."""
+        issued, is_usable = self.require_current(), False
+        try:
+            self._check_credentials(issued)
+            is_usable = True
+            read_certificates(issued / "bundle.pem")
+        except CredentialsError as e:
+            return Damage(str(e), is_usable)
+        is_linked = issued == current_target(self.path) != self.path and all(map(self._is_linked, _LINKED_FILES))
+        return None if is_linked else Damage("its links are missing or were replaced", True)
+
+    def _check_credentials(self, issued: Path) -> None:
+        leaf, token = read_certificates(issued / "cert.pem")[0], read_file(issued / "token.jwt")
+        binding = {"x5t#S256": base64url(hashlib.sha256(ssl.PEM_cert_to_DER_cert(leaf.pem)).digest())}
+        if (
+            leaf.public_key_info != self.read_key().public_key_info
+            or jwt_claims(parse_jwt(issued / "token.jwt", token)).get("cnf", binding) != binding
+            or not token.endswith(b"\n")
+        ):
+            raise CredentialsError("the key, the certificate and the token are incomplete or do not match")
+        read_ca_certificates(self.path / "ca.pem")
+
+    def _is_linked(self, name: str) -> bool:
+        return link_target(self.path / name) == f"current/{name}"
 
     def is_writable(self) -> bool:
         return os.access(self.path, os.W_OK, effective_ids=os.access in os.supports_effective_ids)
 
     def prepare(self, generate_key: Callable[[], bytes]) -> None:
         """Creates the directory and the key for an enrollment. Keeps a key from a failed or concurrent enrollment."""
-        present = [name for name in _RESERVED_NAMES if self._is_foreign(name)]
+        present = [name for name in _RESERVED_NAMES if os.path.lexists(self.path / name)]
         if present and self.current() is None:
-            raise CredentialsError(
+            raise EnrollmentError(
                 f"{self.path} already contains {present[0]}, which enrollment would overwrite or hide; use an"
-                " empty directory"
+                " empty directory",
+                "directory_in_use",
             )
         with self._writing():
             self.path.mkdir(0o700, parents=True, exist_ok=True)
@@ -102,39 +134,43 @@ class EnrolledDirectory:
                 temporary.unlink(missing_ok=True)
             sync_directory(self.path)
 
-    def _is_foreign(self, name: str) -> bool:
-        """The links into ``current`` are not foreign: an interrupted or a concurrent enrollment has created them."""
-        file = self.path / name
-        return os.readlink(file) != f"current/{name}" if file.is_symlink() else file.exists()
-
     def install(self, files: Mapping[str, str], state: EnrollmentState) -> None:
-        """Makes new credentials current in one atomic step."""
-        previous = self.current()
-        issued = self.path / f"issued-{secrets.token_hex(8)}"
+        """Makes new credentials current in one atomic step, and then restores any missing links."""
+        previous = current_target(self.path)
+        issued = self.path / f"issued-{time.time_ns() // 1_000_000}-{secrets.token_hex(8)}"
         with self._writing():
             try:
                 issued.mkdir()
                 # The files must stay readable for the key's owner if another user, such as root, renews them.
                 issued.chmod(0o755 | self._group_permission(stat.S_IWGRP))
+                # The state comes last, so a directory with a readable state is complete.
                 for name, text in {**files, ENROLLMENT_STATE: state.to_json()}.items():
                     _write(issued / name, text.encode(), 0o644)
                 sync_directory(issued)
-                # Create the links first, so that a crash cannot leave an enrolled directory without them.
-                for name in _LINKED_FILES:
-                    with contextlib.suppress(FileExistsError):
-                        os.symlink(f"current/{name}", self.path / name)
-                os.symlink(issued.name, issued / "current")
-                os.replace(issued / "current", self.path / "current")
+                os.symlink(issued.name, issued / "link")
             except OSError:
                 shutil.rmtree(issued, ignore_errors=True)
                 raise
             sync_directory(self.path)
-        self._delete_old(issued, previous)
+            self._delete_old(issued, previous)
+            self._replace("current", issued / "link")
+            for name in _LINKED_FILES:
+                if not self._is_linked(name):
+                    os.symlink(f"current/{name}", issued / "link")
+                    self._replace(name, issued / "link")
+            sync_directory(self.path)
+
+    def _replace(self, name: str, link: Path) -> None:
+        # A rename cannot replace a directory, which a copy may have here. rmtree leaves files and links in place.
+        shutil.rmtree(self.path / name, ignore_errors=True)
+        os.replace(link, self.path / name)
 
     def discard(self) -> None:
-        """Deletes the key, and marks the directory as not enrolled. The next enrollment deletes the old files."""
+        """Deletes the enrollment. The state and the key come last, so that a crash leaves a repairable directory."""
         with self._writing():
-            (self.path / "current").unlink(missing_ok=True)
+            for path in (*(self.path / name for name in (*_LINKED_FILES, "current")), *self.path.glob("issued-*")):
+                shutil.rmtree(path, ignore_errors=True)
+                path.unlink(missing_ok=True)
             self.key.unlink(missing_ok=True)
 
     def _group_permission(self, permission: int) -> int:
@@ -142,11 +178,11 @@ class EnrolledDirectory:
         mode = self.path.stat().st_mode
         return mode & permission if mode & _SHARED_WITH_GROUP == _SHARED_WITH_GROUP else 0
 
-    def _delete_old(self, issued: Path, previous: Optional[Path]) -> None:
+    def _delete_old(self, issued: Path, previous: Path) -> None:
         for other in self.path.glob("issued-*"):
             with contextlib.suppress(FileNotFoundError):  # Another process has deleted one of the directories.
                 is_old = abs(issued.stat().st_mtime - other.stat().st_mtime) > _MIN_AGE_TO_DELETE
-                if is_old and other not in (previous, self.current()):
+                if is_old and other not in (previous, current_target(self.path)):
                     shutil.rmtree(other, ignore_errors=True)  # The next renewal tries again.
 
     @contextlib.contextmanager
@@ -154,7 +190,9 @@ class EnrolledDirectory:
         try:
             yield
         except OSError as e:
-            raise CredentialsError(f"cannot write the credentials to {self.path}: {e.strerror}") from e
+            raise EnrollmentError(
+                f"cannot write the credentials to {self.path}: {e.strerror}", "directory_unwritable"
+            ) from e
 
 
 def _write(path: Path, content: bytes, mode: int) -> None:

@@ -12,11 +12,13 @@ from typing import Any, Collection, Dict, List, Optional, Sequence, Tuple, Union
 
 from . import _arguments, _node_key
 from ._backoff import jitter, retry_delay
-from ._credentials import Credentials, read_ca_certificates, read_certificates, read_file
-from ._enrolled_directory import EnrolledDirectory, EnrollmentState
+from ._credentials import Credentials, read_ca_certificates, read_certificates
+from ._enrolled_directory import EnrolledDirectory
 from ._enrollment_port import EnrollmentPort, pinned_ca
-from ._errors import CredentialsError, GatewayError, combine_failures
-from ._hosts import is_loopback
+from ._enrollment_state import EnrollmentState
+from ._errors import CredentialsError, EnrollmentError
+from ._files import read_file
+from ._hosts import address, is_loopback, join_address
 from ._https import Deadline
 from ._issued import Issued
 from ._join_token import JoinToken
@@ -27,6 +29,8 @@ _MAX_BACKOFF = 5.0
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 # The refusals after which the join token is tried. A renewal receives them only from a verified gateway.
 _NEEDS_TOKEN = ("not_enrolled", "key_expired")
+# The failures that concern one address, so that another address may succeed.
+_ADDRESS_FAULTS = ("unreachable", "wrong_port", "untrusted_server", "wrong_host_name", "invalid_reply")
 
 
 def enroll(
@@ -48,9 +52,9 @@ def enroll(
     ``name`` labels the machine, and defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
 
-    Transient failures are retried for up to ``timeout`` seconds. Raises GatewayError if the gateway refuses the token,
-    is unreachable or does not match the token's pin. Raises CredentialsError if the token is damaged or the directory
-    cannot be used. A failure changes no existing file, and the call can be repeated.
+    Transient failures are retried for up to ``timeout`` seconds. Raises EnrollmentError if a request fails or the
+    directory cannot be enrolled, and CredentialsError if the token is damaged or a file cannot be read. A failure
+    changes no existing file, and the call can be repeated.
     """
     directory, timeout = _arguments.path("directory", directory), _arguments.seconds("timeout", timeout)
     if kubernetes_token_file is not None:
@@ -87,7 +91,7 @@ def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> Cred
     files = EnrolledDirectory(directory)
     try:
         return enroll(join_token, directory, timeout=timeout)
-    except GatewayError as e:
+    except EnrollmentError as e:
         issued = files.current() if e.reason == "identity_in_use" else None
         if issued is None or not read_certificates(issued / "cert.pem")[0].is_ephemeral:
             raise
@@ -109,20 +113,23 @@ def _needs_token(
     enrolled = f"{directory.path} is enrolled as {state.identity} of namespace {state.namespace}"
     # A directory keeps its key, and another namespace would not know that the key was revoked.
     if state.namespace != token.namespace:
-        raise CredentialsError(f"{enrolled}, but the join token is for {token.namespace}; choose an empty directory")
-    if _is_for_another_gateway(token, issued, replace, timeout):
+        raise EnrollmentError(
+            f"{enrolled}, but the join token is for {token.namespace}; choose an empty directory", "directory_in_use"
+        )
+    if _is_for_another_gateway(token, directory, state, replace, timeout):
         if replace:
             return True
-        raise CredentialsError(
+        raise EnrollmentError(
             f"{enrolled}, but the join token is for a gateway with another CA, as after a reinstallation; to replace"
-            " the credentials, pass replace=True or run 'rollcall enroll --replace' with this token"
+            " the credentials, pass replace=True or run 'rollcall enroll --replace' with this token",
+            "directory_in_use",
         )
     if pod_token and state.kubernetes_token_file:  # The pod may now mount its token elsewhere.
         state = dataclasses.replace(state, kubernetes_token_file=pod_token)
     try:
         share = _share(timeout, {*state.enroll_addresses, *token.addresses})
         renewed = _request(directory, state, None, share, threading.Event(), fallbacks=token.addresses)
-    except GatewayError as e:
+    except EnrollmentError as e:
         if e.is_transient:
             _log.warning("Cannot verify that %s can still renew: %s", directory.path, e)
             return False
@@ -130,21 +137,23 @@ def _needs_token(
             raise
         _log.info("Enrolling %s again, because its renewal was refused (%s)", directory.path, e.reason)
         return True
-    if directory.is_writable() and renewed.supersedes(issued):
+    if directory.is_writable() and (directory.damage() or renewed.supersedes(directory.require_current())):
         directory.install(renewed.files, renewed.state)
     return False
 
 
-def _is_for_another_gateway(token: JoinToken, issued: Path, replace: bool, timeout: float) -> bool:
+def _is_for_another_gateway(
+    token: JoinToken, directory: EnrolledDirectory, state: EnrollmentState, replace: bool, timeout: float
+) -> bool:
     """An unknown pin is not enough, because an old token that pins a retired CA must not prevent a restart."""
-    is_own_token = token.id is not None and token.id == EnrollmentState.read(issued).join_token_id
-    if is_own_token or pinned_ca(read_certificates(issued / "ca.pem"), token.pin):
+    is_own_token = token.id is not None and token.id == state.join_token_id
+    if is_own_token or pinned_ca(read_certificates(directory.gateway_ca()), token.pin):
         return False
     for target in token.addresses:
         try:
             EnrollmentPort(target, Deadline(_share(timeout, token.addresses), threading.Event())).fetch_ca(token.pin)
             return True
-        except GatewayError as e:
+        except EnrollmentError as e:
             _log.info("The join token leads to no gateway: %s", e)
     return replace
 
@@ -165,7 +174,7 @@ def _use_token(
             share = _share(give_up_at - time.monotonic(), token.addresses)
             issued = _request(directory, state, token, share, threading.Event(), name=name)
             break
-        except GatewayError as e:
+        except EnrollmentError as e:
             delay = retry_delay(e, failures, _MAX_BACKOFF)
             if not e.is_transient or time.monotonic() + delay >= give_up_at:
                 raise
@@ -180,9 +189,32 @@ def _use_token(
 
 
 def renew(directory: EnrolledDirectory, state: EnrollmentState, timeout: float, canceled: threading.Event) -> None:
-    """Renews the credentials, with ``timeout`` seconds for each address. Raises GatewayError or CredentialsError."""
+    """Renews the credentials, with ``timeout`` seconds for each address. Raises CredentialsError."""
     issued = _request(directory, state, None, timeout, canceled)
     directory.install(issued.files, issued.state)
+
+
+def with_renewal_addresses(state: EnrollmentState, given: Sequence[str], targets: Sequence[str]) -> EnrollmentState:
+    """Adds the hosts of a client's explicit targets, because the stored addresses may no longer exist."""
+    port = address(state.enroll_addresses[0])[1]
+    addresses = {*(given or state.enroll_addresses), *(join_address(address(each)[0], port) for each in targets)}
+    return dataclasses.replace(state, enroll_addresses=tuple(addresses))
+
+
+def repair(directory: EnrolledDirectory, targets: Sequence[str], timeout: float) -> None:
+    """Renews a damaged directory. Raises CredentialsError if that fails and the present files cannot be used."""
+    damage = directory.damage() if directory.is_writable() else None
+    if damage is None:
+        return
+    _log.warning("Repairing %s: %s", directory.path, damage.description)
+    state = with_renewal_addresses(EnrollmentState.read(directory.require_current()), (), targets)
+    try:
+        renew(directory, state, _share(timeout, state.enroll_addresses), threading.Event())
+    except EnrollmentError as e:
+        damage = directory.damage()  # Another process may have repaired the directory.
+        if damage and not damage.is_usable:
+            raise
+        _log.warning("Cannot repair %s yet; using the present credentials: %s", directory.path, e)
 
 
 def _request(
@@ -200,40 +232,53 @@ def _request(
     ``token`` is None for a renewal. The addresses are tried in random order, which spreads the load, and then
     the ``fallbacks``.
     """
-    key = _node_key.NodeKey(directory.key, read_file(directory.key))
+    key = directory.read_key()
     proof, secret = _proof(state, token)
     if token is None:
         proof["installed_version"] = state.version  # The reply counts as installed only once a check has reported it.
     elif _NAME.fullmatch(name):  # An unusual host name must not prevent the enrollment.
         proof["name"] = name
-    failures: List[GatewayError] = []
+    failures: List[EnrollmentError] = []
     ca = None  # With a token, it stays None unless an address leads to the token's gateway.
     for target in dict.fromkeys([*jitter.sample(state.enroll_addresses, len(state.enroll_addresses)), *fallbacks]):
         port = EnrollmentPort(target, Deadline(request_timeout, canceled))
         try:
             if token is None:
-                ca = read_ca_certificates(directory.require_current() / "ca.pem")
+                ca = read_ca_certificates(directory.gateway_ca())
                 ca_description = f"a CA in {directory.path / 'ca.pem'}"
             else:
                 ca, ca_description = port.fetch_ca(token.pin), "the CA that matches the join token's pin"
             claims = {"aud": "rollcall-enrollment", "namespace": state.namespace, "iat": int(time.time()), **proof}
             reply = port.post(key.sign(claims, typ="rollcall-enroll+jwt", jwk=key.jwk), ca, ca_description, secret)
             return Issued.parse(reply, target, key.public_key_info, state)
-        except GatewayError as e:
-            if e.reason is not None and not e.is_transient:
+        except EnrollmentError as e:
+            if e.reason not in _ADDRESS_FAULTS and not e.is_transient:
                 raise  # Every gateway would refuse this request.
             failures.append(e)
-    failure = combine_failures(sorted(failures, key=str))
-    if token is not None and ca is None and failure.reason is None and all(map(is_loopback, token.addresses)):
+    failure = _combine(failures)
+    if (
+        token is not None
+        and ca is None
+        and failure.reason in _ADDRESS_FAULTS
+        and all(map(is_loopback, token.addresses))
+    ):
         # A transient failure stays transient, because a gateway on this machine may still be starting.
-        raise GatewayError(
+        raise EnrollmentError(
             "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
             " machine, add the gateway's host name to public-addresses in gateway.yaml (and to enroll-addresses, if"
             f" set), check that host is 0.0.0.0, and create a new join token. On this machine: {failure}",
-            failure.code,
+            failure.reason,
             is_transient=failure.is_transient,
         )
     raise failure
+
+
+def _combine(failures: List[EnrollmentError]) -> EnrollmentError:
+    """The result is transient if any address may recover, and prefers the reason of a gateway that has responded."""
+    if len(failures) == 1:
+        return failures[0]
+    best = max(failures, key=lambda e: (e.is_transient, e.reason not in _ADDRESS_FAULTS, str(e)))
+    return EnrollmentError("; ".join(sorted(set(map(str, failures)))), best.reason, is_transient=best.is_transient)
 
 
 def _proof(state: EnrollmentState, token: Optional[JoinToken]) -> Tuple[Dict[str, Any], Optional[str]]:

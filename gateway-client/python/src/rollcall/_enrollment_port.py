@@ -10,7 +10,7 @@ from typing import List, Optional
 
 from ._certificate import Certificate, certificates
 from ._diagnosis import certificate_time_fault, is_name_mismatch, is_plaintext
-from ._errors import CLOCK_SKEW, GatewayError, clock_error
+from ._errors import CLOCK_SKEW, EnrollmentError, clock_error
 from ._hosts import address
 from ._https import Deadline, request
 from ._join_token import DEFAULT_ENROLL_PORT
@@ -18,7 +18,6 @@ from ._node_key import base64url
 
 _MAX_MESSAGE_LENGTH = 500
 _PARTIAL_CHAIN = 0x80000  # ssl.VERIFY_X509_PARTIAL_CHAIN, which Python 3.9 lacks. The pinned CA need not be a root.
-_CODES = {400: "INVALID_ARGUMENT", 403: "PERMISSION_DENIED", 409: "PERMISSION_DENIED", 429: "RESOURCE_EXHAUSTED"}
 
 
 def pinned_ca(candidates: List[Certificate], pin: str) -> Optional[str]:
@@ -30,7 +29,7 @@ def pinned_ca(candidates: List[Certificate], pin: str) -> Optional[str]:
 
 
 class EnrollmentPort:
-    """One address of an enrollment port. The methods raise GatewayError."""
+    """One address of an enrollment port. The methods raise EnrollmentError."""
 
     def __init__(self, target: str, deadline: Deadline) -> None:
         self._target = target
@@ -51,8 +50,9 @@ class EnrollmentPort:
         ca = pinned_ca(candidates, pin)
         if ca is None:
             raise self._permanent(
+                "untrusted_server",
                 "has a CA that does not match the join token's pin, so no secret was sent; either the token is for"
-                " another gateway, or a proxy intercepts the connection"
+                " another gateway, or a proxy intercepts the connection",
             )
         return ca
 
@@ -64,7 +64,9 @@ class EnrollmentPort:
         try:
             context.load_verify_locations(cadata=ca)
         except ssl.SSLError:
-            raise self._permanent(f"cannot be verified, because {ca_description} is malformed") from None
+            raise self._permanent(
+                "untrusted_server", f"cannot be verified, because {ca_description} is malformed"
+            ) from None
         try:
             return self._request(context, "/v1/enroll", body, secret or "")
         except ssl.SSLCertVerificationError as e:
@@ -86,8 +88,7 @@ class EnrollmentPort:
             raise self._wrong_port(f"it responded with HTTP status {status}")
         raise refusal
 
-    def _refusal(self, status: int, content: bytes, secret: str) -> GatewayError:
-        code = _CODES.get(status, "UNAVAILABLE")
+    def _refusal(self, status: int, content: bytes, secret: str) -> EnrollmentError:
         is_transient = status == 429 or status >= 500
         try:
             error = json.loads(content)
@@ -97,41 +98,48 @@ class EnrollmentPort:
                 message = f"gateway {self._target}: {message} ({reason})"
                 if reason == CLOCK_SKEW:
                     return clock_error(message)
-                return GatewayError(message, code, reason, None, is_transient)
+                return EnrollmentError(message, reason, is_transient=is_transient)
         except (ValueError, KeyError, TypeError, RecursionError):
             pass  # The error comes from the HTTP server's limits, a load balancer or another service.
         if is_transient:
-            return GatewayError(f"gateway {self._target} is unavailable (HTTP status {status})", code)
+            return _outage(f"gateway {self._target} is unavailable (HTTP status {status})")
         return self._wrong_port(f"it responded with HTTP status {status}")
 
-    def _untrusted(self, e: ssl.SSLCertVerificationError, ca_description: str) -> GatewayError:
+    def _untrusted(self, e: ssl.SSLCertVerificationError, ca_description: str) -> EnrollmentError:
         if is_name_mismatch(e):
             return self._permanent(
+                "wrong_host_name",
                 f"presented a certificate that is not valid for the name {address(self._target)[0]}; add the name to"
-                " the gateway's certificate, or correct its enroll-addresses"
+                " the gateway's certificate, or correct its enroll-addresses",
             )
         if problem := certificate_time_fault(e):
             return clock_error(f"gateway {self._target} {problem}")
         return self._permanent(
-            f"presented a certificate that was not issued by {ca_description}, so the request was not sent"
+            "untrusted_server",
+            f"presented a certificate that was not issued by {ca_description}, so the request was not sent",
         )
 
-    def _unreachable(self, e: OSError) -> GatewayError:
+    def _unreachable(self, e: OSError) -> EnrollmentError:
         if isinstance(e, ssl.SSLError) and is_plaintext(e):
             return self._wrong_port("it does not speak TLS")
         if isinstance(e, ssl.SSLError) and re.search("CERTIFICATE_REQUIRED|BAD_CERTIFICATE", e.reason or ""):
             return self._wrong_port("it requires a client certificate, as the node port does")
         if isinstance(e, socket.timeout):
-            return GatewayError(f"gateway {self._target} did not respond in time", "DEADLINE_EXCEEDED")
+            return _outage(f"gateway {self._target} did not respond in time")
         if isinstance(e, socket.gaierror):
-            return GatewayError(f"gateway {self._target}: the host name cannot be resolved", "UNAVAILABLE")
-        return GatewayError(f"gateway {self._target} is unreachable: {e.strerror or e}", "UNAVAILABLE")
+            return _outage(f"gateway {self._target}: the host name cannot be resolved")
+        return _outage(f"gateway {self._target} is unreachable: {e.strerror or e}")
 
-    def _wrong_port(self, evidence: str) -> GatewayError:
+    def _wrong_port(self, evidence: str) -> EnrollmentError:
         return self._permanent(
+            "wrong_port",
             f"is not an enrollment port: {evidence}; check the gateway's enroll-addresses and enroll-port"
-            f" ({DEFAULT_ENROLL_PORT} by default)"
+            f" ({DEFAULT_ENROLL_PORT} by default)",
         )
 
-    def _permanent(self, problem: str) -> GatewayError:
-        return GatewayError(f"gateway {self._target} {problem}", "UNAVAILABLE", is_transient=False)
+    def _permanent(self, reason: str, problem: str) -> EnrollmentError:
+        return EnrollmentError(f"gateway {self._target} {problem}", reason)
+
+
+def _outage(message: str) -> EnrollmentError:
+    return EnrollmentError(message, "unreachable", is_transient=True)

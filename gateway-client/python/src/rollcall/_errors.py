@@ -24,6 +24,24 @@ class CredentialsError(Exception):
     """A credential file or a join token cannot be used. The message names the problem, and the file if there is one."""
 
 
+class EnrollmentError(CredentialsError):
+    """An enrollment or a renewal has failed.
+
+    ``reason`` is an error code of the enrollment protocol, such as ``join_token_expired`` or ``clock_skew``, or a cause
+    that the client detects: ``unreachable``, ``wrong_port``, ``untrusted_server``, ``wrong_host_name``,
+    ``invalid_reply``, ``directory_in_use`` or ``directory_unwritable``. ``is_transient`` is true if a retry may
+    succeed, because the gateways were unavailable or overloaded, or a clock is wrong.
+    """
+
+    def __init__(self, message: str, reason: str, *, is_transient: bool = False) -> None:
+        super().__init__(_printable(message))
+        self.reason = reason
+        self.is_transient = is_transient
+
+    def __reduce__(self) -> Tuple[Any, ...]:
+        return type(self), (str(self), self.reason), vars(self)
+
+
 class GatewayError(Exception):
     """The gateway refused a call or was unreachable.
 
@@ -43,8 +61,7 @@ class GatewayError(Exception):
         retry_after: Optional[float] = None,
         is_transient: Optional[bool] = None,
     ) -> None:
-        # The message can quote an untrusted server, such as the name of its CA, and is likely to reach a terminal.
-        super().__init__("".join(c if c.isprintable() else ascii(c)[1:-1] for c in message))
+        super().__init__(_printable(message))
         self.code = code
         self.reason = reason
         self.retry_after = retry_after
@@ -97,14 +114,19 @@ class EpochEndedError(Exception):
         return f"node {self.node_id} belongs to the cluster of epoch {self.epoch}, which has ended; {remedy}"
 
 
-def clock_error(message: str) -> GatewayError:
+def _printable(message: str) -> str:
+    """A message can quote an untrusted server, such as the name of its CA, and is likely to reach a terminal."""
+    return "".join(c if c.isprintable() else ascii(c)[1:-1] for c in message)
+
+
+def clock_error(message: str) -> EnrollmentError:
     """A wrong clock is transient, because a machine often sets its clock only after its services have started."""
-    return GatewayError(message, "UNAVAILABLE", CLOCK_SKEW)
+    return EnrollmentError(message, CLOCK_SKEW, is_transient=True)
 
 
 def cause_of(error: Optional[Exception]) -> str:
     """Returns the same text for each repetition of a failure. The message of a clock error changes with the time."""
-    return CLOCK_SKEW if isinstance(error, GatewayError) and error.reason == CLOCK_SKEW else str(error)
+    return CLOCK_SKEW if getattr(error, "reason", None) == CLOCK_SKEW else str(error)
 
 
 def combine_failures(failures: List[GatewayError]) -> GatewayError:

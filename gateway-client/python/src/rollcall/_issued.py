@@ -7,9 +7,10 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from ._certificate import Certificate, certificates
-from ._credentials import identity_of, parse_jwt, read_certificates, read_file
-from ._enrolled_directory import EnrollmentState
-from ._errors import CredentialsError, GatewayError, clock_error
+from ._credentials import identity_of, parse_jwt, read_certificates
+from ._enrollment_state import EnrollmentState
+from ._errors import CredentialsError, EnrollmentError, clock_error
+from ._files import read_file
 from ._hosts import address_list
 
 # If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
@@ -25,7 +26,7 @@ class Issued:
 
     @classmethod
     def parse(cls, content: bytes, target: str, public_key_info: bytes, previous: EnrollmentState) -> "Issued":
-        """Raises GatewayError if the reply is malformed, or if the credentials are invalid on this machine's clock."""
+        """Raises EnrollmentError if the reply is malformed, or the credentials are invalid on this machine's clock."""
         now = time.time()
         try:
             reply: Any = json.loads(content)
@@ -56,12 +57,12 @@ class Issued:
             )
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError, CredentialsError):
             # The cause could quote the token in the reply.
-            raise GatewayError(f"gateway {target} sent malformed credentials", "INTERNAL") from None
+            raise EnrollmentError(f"gateway {target} sent malformed credentials", "invalid_reply") from None
         if previous.identity not in ("", state.identity):
-            raise GatewayError(
+            raise EnrollmentError(
                 f"gateway {target} now assigns {state.identity} to the key of {previous.identity}, but a directory"
                 " cannot change its identity; enroll again, into an empty directory",
-                "PERMISSION_DENIED",
+                "invalid_reply",
             )
         _require_valid(leaf, target, now)
         return cls(files, state)

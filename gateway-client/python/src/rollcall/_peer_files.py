@@ -4,7 +4,7 @@ import logging
 import ssl
 import threading
 from dataclasses import replace
-from typing import Any, NamedTuple, cast
+from typing import Any, Dict, NamedTuple, Tuple, cast
 
 from ._credentials import Credentials, Identity, TlsMaterial, reject_encrypted_key
 from ._errors import CredentialsError
@@ -25,8 +25,10 @@ class Snapshot(NamedTuple):
 class PeerFiles:
     """The constructor raises CredentialsError. Later, files that cannot be used only cause a warning. Thread-safe."""
 
-    def __init__(self, credentials: Credentials, identity: Identity) -> None:
+    def __init__(self, credentials: Credentials, identity: Identity, alpn: Tuple[str, ...] = ()) -> None:
         self.identity = identity
+        self._alpn = alpn
+        self._variants: Dict[Tuple[str, ...], PeerFiles] = {alpn: self}
         self._credentials = _with_bundle(credentials)
         bundle = self._credentials.ca_certificates
         if not bundle.exists():
@@ -36,6 +38,13 @@ class PeerFiles:
         self._lock = threading.Lock()
         self._stamp = self._reported_stamp = self._credentials._stamp()
         self._snapshot = self._read(may_be_expired=True)  # A renewal may be in progress.
+
+    def with_alpn(self, alpn: Tuple[str, ...]) -> "PeerFiles":
+        """Each list of protocols needs its own contexts, because ``ssl`` cannot set ALPN for a single connection."""
+        with self._lock:
+            if alpn not in self._variants:
+                self._variants[alpn] = PeerFiles(self._credentials, self.identity, alpn)
+            return self._variants[alpn]
 
     def current(self) -> Snapshot:
         with self._lock:
@@ -64,6 +73,8 @@ class PeerFiles:
         cast(Any, server).num_tickets = 0  # A resumed session would admit a certificate that has since expired.
         for context in client, server:
             context.minimum_version = ssl.TLSVersion.TLSv1_3
+            if self._alpn:
+                context.set_alpn_protocols(self._alpn)
             context.verify_mode = ssl.CERT_REQUIRED
             context.verify_flags |= _PARTIAL_CHAIN  # As at the gateway, a trusted CA need not be a root.
             context.load_verify_locations(cadata=material.ca_certificates.decode())

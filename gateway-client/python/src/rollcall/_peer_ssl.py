@@ -2,21 +2,30 @@
 
 import socket
 import ssl
-from typing import Any, Callable, Optional
+from typing import Any, Callable, Iterable, Optional
+
+from ._peer_files import PeerFiles
 
 _HANDSHAKE_TIMEOUT = 10.0
 
 
 class PeerContext(ssl.SSLContext):
-    """Creates each connection from the ``current`` context, and passes it to ``check`` after the handshake.
+    """Creates each connection from the latest ``files``, and passes it to ``check`` after the handshake.
 
     This context itself has no certificate and trusts no CA, so a library that bypasses its methods cannot connect.
     """
 
-    def __init__(self, protocol: int, current: Callable[[], ssl.SSLContext], check: Callable[[Any], object]) -> None:
+    def __init__(self, protocol: int, files: PeerFiles, check: Callable[[Any], object]) -> None:
         self._is_server = protocol == ssl.PROTOCOL_TLS_SERVER
-        self._current = current
+        self._all_files = self._files = files
         self._check = check
+
+    def set_alpn_protocols(self, alpn_protocols: Iterable[str]) -> None:
+        self._files = self._all_files.with_alpn(tuple(alpn_protocols))
+
+    def _current(self) -> ssl.SSLContext:
+        snapshot = self._files.current()
+        return snapshot.server if self._is_server else snapshot.client
 
     def wrap_socket(self, sock: socket.socket, *_: Any, **options: Any) -> ssl.SSLSocket:
         try:

@@ -72,10 +72,11 @@ class PeerTls:
         """Returns a TLS 1.3 context for accepted sockets or asyncio. Raises ValueError unless this client is a node.
 
         ``wrap_socket`` needs a connected, blocking socket. It always completes the handshake, within the socket's
-        timeout or else 10 s, and raises OSError if it refuses the peer. Changing the context's settings has no effect.
+        timeout or else 10 s, and raises OSError if it refuses the peer. Of the context's settings, only
+        ``set_alpn_protocols`` has an effect. It raises CredentialsError if it has to read files that are unusable.
         """
         self._require_node()
-        return PeerContext(ssl.PROTOCOL_TLS_SERVER, lambda: self._files.current().server, self.node_id)
+        return PeerContext(ssl.PROTOCOL_TLS_SERVER, self._files, self.node_id)
 
     def client_context(self, node_id: int) -> ssl.SSLContext:
         """Like :meth:`server_context`, but connects to the given node. ``server_hostname`` is ignored."""
@@ -85,7 +86,7 @@ class PeerTls:
             if self.node_id(peer) != expected:
                 raise _refusal(f"the peer is {_certificate_of(peer).uris[0]} (expected: node {expected})")
 
-        return PeerContext(ssl.PROTOCOL_TLS_CLIENT, lambda: self._files.current().client, check)
+        return PeerContext(ssl.PROTOCOL_TLS_CLIENT, self._files, check)
 
     def node_id(self, peer: Any) -> Optional[int]:
         """Returns the peer's node id, or None for a reader or operator that :meth:`allowing` has added.

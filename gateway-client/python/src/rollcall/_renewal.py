@@ -1,19 +1,16 @@
 """Renews the credentials of an enrolled directory in the background, and moves the connections to new credentials."""
 
-import copy
 import logging
 import threading
 import time
-from dataclasses import replace
-from pathlib import Path
 from typing import Optional, Sequence
 
-from ._backoff import Failure, jitter
+from ._backoff import jitter, needs_intervention
 from ._connections import Connections
-from ._enrolled_directory import EnrolledDirectory, EnrollmentState
-from ._enrollment import MAX_REQUEST_TIMEOUT, renew
-from ._errors import CredentialsError, GatewayError, cause_of
-from ._hosts import address, join_address
+from ._enrolled_directory import EnrolledDirectory
+from ._enrollment import MAX_REQUEST_TIMEOUT, renew, with_renewal_addresses
+from ._enrollment_state import EnrollmentState
+from ._errors import REVOKED, CredentialsError, EnrollmentError, GatewayError, cause_of
 from ._renewal_schedule import RenewalSchedule
 
 _log = logging.getLogger("rollcall")
@@ -30,11 +27,11 @@ class Renewal:
         self._directory = directory
         self._connections = connections
         self._schedule = RenewalSchedule(time.time, time.monotonic)
-        self._scheduled_for: Optional[Path] = None
+        self._scheduled_for: object = None
         self._changed = threading.Condition()
         self._is_woken = False
         self._attempts = 0
-        self._failure: Optional[Failure] = None
+        self._failure: Optional[CredentialsError] = None
         self.closed = threading.Event()
         self._follow_directory()
         self._thread = threading.Thread(target=self._run, name="rollcall-renewal", daemon=True)
@@ -52,10 +49,13 @@ class Renewal:
                 self._changed.wait_for(lambda: self._attempts != attempts or self._is_valid_or_closed(), timeout)
             if self._is_valid_or_closed():
                 return
-            failure = self._failure or GatewayError("the gateway did not respond in time", "DEADLINE_EXCEEDED")
-        error = copy.copy(failure)
-        error.args = (f"the credentials in {self._directory.path} have expired and are not renewed yet: {failure}",)
-        raise error
+            failure = self._failure or _timed_out()
+        message = f"the credentials in {self._directory.path} have expired and are not renewed yet: {failure}"
+        if not isinstance(failure, EnrollmentError):
+            raise CredentialsError(message)
+        raise GatewayError(
+            message, "UNAVAILABLE" if failure.is_transient else "PERMISSION_DENIED", reason=failure.reason
+        )
 
     def _is_valid_or_closed(self) -> bool:
         return self.closed.is_set() or not self._connections.certificate_validity.has_expired()
@@ -65,6 +65,28 @@ class Renewal:
         with self._changed:
             self._schedule.record_refusal()
             self._wake()
+
+    def await_renewal_after(self, refusal: GatewayError, timeout: float) -> GatewayError:
+        """Waits up to ``timeout`` seconds for a due renewal, and returns the refusal with any failure of that renewal.
+
+        The result is transient for as long as a renewal may fix the refusal.
+        """
+        if not self.is_possible():
+            return refusal
+        with self._changed:
+            has_ended = self._changed.wait_for(lambda: self.closed.is_set() or not self._schedule.is_due(), timeout)
+            failure = self._failure or (None if has_ended else _timed_out())
+        if failure is None:
+            return refusal
+        # The node port refuses a certificate from a retired CA without checking whether it is also revoked.
+        is_revoked = isinstance(failure, EnrollmentError) and failure.reason == "identity_revoked"
+        return GatewayError(
+            f"{refusal}; the renewal failed: {failure}",
+            refusal.code,
+            reason=REVOKED if is_revoked else refusal.reason,
+            retry_after=refusal.retry_after,
+            is_transient=not needs_intervention(failure),
+        )
 
     def _wake(self) -> None:
         self._is_woken = True
@@ -87,16 +109,19 @@ class Renewal:
 
     def _follow_directory(self) -> None:
         """Applies the latest credentials, which another process may have written, and schedules their renewal."""
-        issued = self._directory.current()
-        if issued is None or issued == self._scheduled_for:
+        stamp = self._directory.stamp()
+        if stamp == self._scheduled_for:
             return
-        state = EnrollmentState.read(issued)
+        state = EnrollmentState.read(self._directory.require_current())
+        needs_repair = self.is_possible() and self._directory.damage() is not None
         if not self._has_explicit_targets and self._is_own(state):
             self._connections.follow(state.targets)
         self._connections.reload()
         with self._changed:
-            self._scheduled_for, self._failure = issued, None
-            self._schedule.start(state.renew_at, self._connections.certificate_validity)
+            self._scheduled_for = stamp
+            if not (needs_repair and self._failure):  # A repair that has failed halfway keeps its retry delay.
+                self._failure = None
+                self._schedule.start(0 if needs_repair else state.renew_at, self._connections.certificate_validity)
             self._changed.notify_all()
 
     def _renew(self) -> None:
@@ -104,8 +129,10 @@ class Renewal:
         if not self._directory.is_writable():
             if not validity.has_expired():
                 return
-            raise GatewayError(
-                "the directory is read-only; check that 'rollcall enroll --keep' is running", "UNAVAILABLE"
+            raise EnrollmentError(
+                "the directory is read-only; check that 'rollcall enroll --keep' is running",
+                "directory_unwritable",
+                is_transient=True,
             )
         self.renew_now()
         self._follow_directory()
@@ -129,27 +156,24 @@ class Renewal:
     def renew_now(self, addresses: Sequence[str] = ()) -> None:
         """Renews on the calling thread, at the given addresses or else at the stored ones."""
         state, validity = self.state(), self._connections.certificate_validity
-        candidates = set(addresses or state.enroll_addresses)
-        if self._has_explicit_targets:  # The stored addresses may no longer exist.
-            port = address(state.enroll_addresses[0])[1]
-            candidates.update(join_address(address(target)[0], port) for target in self._connections.targets)
+        targets = self._connections.targets if self._has_explicit_targets else ()
         # An address that hangs must leave time for the others.
         share = (validity.expires_at.timestamp() - time.time()) / 4
         timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
-        renew(self._directory, replace(state, enroll_addresses=tuple(candidates)), timeout, self.closed)
+        renew(self._directory, with_renewal_addresses(state, addresses, targets), timeout, self.closed)
         with self._changed:
             self._wake()
         _log.debug("Renewed the credentials in %s", self._directory.path)
 
     def _on_failure(self, error: Exception) -> None:
-        is_expected = isinstance(error, (GatewayError, CredentialsError))
+        is_expected = isinstance(error, CredentialsError)
         if cause_of(error) != cause_of(self._failure) and not self.closed.is_set():
             message = "Cannot renew the credentials in %s; retrying: %s"
             _log.warning(message, self._directory.path, error, exc_info=not is_expected)
         with self._changed:
-            self._failure = error if isinstance(error, (GatewayError, CredentialsError)) else CredentialsError(error)
+            self._failure = error if isinstance(error, CredentialsError) else CredentialsError(error)
             self._attempts += 1
-            self._schedule.record_failure(isinstance(error, GatewayError) and error.is_transient)
+            self._schedule.record_failure(not needs_intervention(self._failure))
             self._changed.notify_all()
 
     def close(self) -> None:
@@ -159,3 +183,7 @@ class Renewal:
             self._wake()
         if self._thread is not threading.current_thread():
             self._thread.join()
+
+
+def _timed_out() -> EnrollmentError:
+    return EnrollmentError("the gateway did not respond in time", "unreachable", is_transient=True)

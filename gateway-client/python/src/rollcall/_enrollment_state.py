@@ -1,0 +1,89 @@
+"""Finds ``enrollment.json`` in an enrolled directory, even if the directory was copied without its links."""
+
+import contextlib
+import json
+import os
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Any, Callable, Iterable, Iterator, Optional, Tuple
+
+from ._errors import CredentialsError
+from ._files import read_file
+from ._hosts import address_list
+
+ENROLLMENT_STATE = "enrollment.json"
+
+
+@dataclass(frozen=True)
+class EnrollmentState:
+    """The content of ``enrollment.json``."""
+
+    namespace: str
+    identity: str
+    targets: Tuple[str, ...]
+    enroll_addresses: Tuple[str, ...]
+    renew_at: int
+    join_token_id: Optional[str] = None
+    kubernetes_token_file: Optional[str] = None
+    version: str = ""
+
+    @classmethod
+    def read(cls, issued: Path) -> "EnrollmentState":
+        """Reads the state in an ``issued-…`` directory. Raises CredentialsError."""
+        path = issued / ENROLLMENT_STATE
+        try:
+            fields: Any = json.loads(read_file(path))
+            return cls(
+                fields["namespace"],
+                fields["identity"],
+                address_list(fields["targets"]),
+                address_list(fields["enroll_addresses"]),
+                int(fields["renew_at"]),
+                fields.get("join_token_id"),
+                fields.get("kubernetes_token_file"),
+                str(fields["version"]),
+            )
+        except (ValueError, KeyError, TypeError, OverflowError) as e:
+            raise CredentialsError(f"{path} is damaged") from e
+
+    def to_json(self) -> str:
+        return json.dumps({name: value for name, value in asdict(self).items() if value is not None}, indent=2) + "\n"
+
+
+def is_enrolled(directory: Path) -> bool:
+    """Is also true if the state is damaged or only its link remains, so that the node is not taken for a new one."""
+    return os.path.lexists(directory / ENROLLMENT_STATE) or current_issue(directory) is not None
+
+
+def current_issue(directory: Path) -> Optional[Path]:
+    """Returns the directory with the latest readable state and its credentials, or None if there is none."""
+    return first_readable(sources(directory), EnrollmentState.read)
+
+
+def sources(directory: Path) -> Iterator[Path]:
+    """Yields the directories that may hold issued files, in order of preference."""
+    yield current_target(directory)
+    yield directory
+    with contextlib.suppress(OSError):  # Reading a file in the directory reports the cause.
+        yield from sorted(directory.glob("issued-*"), reverse=True)
+    yield directory / "current"  # Unless it is a link, a repair by another process may be deleting it.
+
+
+def current_target(directory: Path) -> Path:
+    """Returns the target of the link ``current``, or the directory itself if there is no such link."""
+    return directory / (link_target(directory / "current") or "")
+
+
+def link_target(path: Path) -> Optional[str]:
+    try:
+        return os.readlink(path)
+    except OSError:
+        return None
+
+
+def first_readable(candidates: Iterable[Path], read: Callable[[Path], object]) -> Optional[Path]:
+    for candidate in candidates:
+        with contextlib.suppress(CredentialsError):
+            read(candidate)
+            return candidate
+    return None
