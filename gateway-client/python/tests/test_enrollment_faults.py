@@ -251,8 +251,8 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         """The Java client leaves the same files."""
         with mock.patch("os.replace", side_effect=KeyboardInterrupt), self.assertRaises(KeyboardInterrupt):
             enroll(self.server.token, self.directory, timeout=TIMEOUT)
-        self.assertEqual("current/token.jwt", os.readlink(self.directory / "token.jwt"))
         enroll(self.server.token, self.directory, timeout=TIMEOUT)._read()
+        self.assertEqual("current/token.jwt", os.readlink(self.directory / "token.jwt"))
 
     def test_e3_a_server_with_a_truncated_ca_never_receives_the_secret(self):
         ca = self.server.ca

@@ -130,10 +130,12 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         EnrollmentState state = result.state();
         Optional<EnrollmentException> outage = result.outage();
         if (!shouldKeep && !state.isValidAt(Instant.now())) {
+            String problem = state.isUsable()
+                    ? "the credentials have expired"
+                    : state.damage().orElseThrow();
             throw outage.isPresent()
                     ? outage.get()
-                    : new IllegalStateException(
-                            "the credentials have expired, and this user cannot write to " + directory);
+                    : new IllegalStateException(problem + ", and this user cannot write to " + directory);
         }
         if (outage.isPresent()) {
             printFailure("unverified", "unverified " + state.identity() + " in " + directory, outage.get());

@@ -16,6 +16,12 @@ final class EnrollmentDiagnostics {
 
     static Finding schedule(EnrollmentState state, boolean isWritable, Instant now) {
         String enrolled = "enrolled as " + state.identity() + " of namespace " + state.namespace() + "; ";
+        if (state.damage().isPresent()) {
+            return Finding.warning(
+                    "enrollment",
+                    enrolled + "the directory needs a renewal: "
+                            + state.damage().get());
+        }
         Duration remaining = Duration.between(now, state.renewAt());
         if (state.isValidAt(now) && !remaining.plus(RENEWAL_TOLERANCE).isNegative()) {
             return Finding.ok(

@@ -193,8 +193,9 @@ public final class GatewayClientBuilder {
 
     /**
      * Reads the credential files and builds the client, which connects when it makes its first call. This method blocks
-     * for about one {@link #deadline} if it has a join token, and for another to renew expired credentials. If an
-     * enrolled directory reaches no gateway, the client is still built, and its calls fail as in any other outage.
+     * for about one {@link #deadline} if it has a join token, and for another to renew expired credentials or repair
+     * the directory. If no gateway responds, a client with readable credentials is still built, and its calls fail as
+     * in any other outage.
      *
      * @throws CredentialsException if a file cannot be used
      * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently

@@ -22,6 +22,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Mutual TLS between the nodes of one namespace, with a client's credentials. A peer is identified by its SPIFFE ID
@@ -83,7 +84,7 @@ public final class PeerTls {
         return new PeerTls(own, keys, authorities, peer -> peer.nodeId().equals(OptionalInt.of(nodeId)));
     }
 
-    /** Returns a key manager. It fails the handshakes of a server that does not require a client certificate. */
+    /** Returns a key manager. If a server does not require client certificates, it logs an error and refuses. */
     public X509ExtendedKeyManager keyManager() {
         return keys;
     }
@@ -115,5 +116,21 @@ public final class PeerTls {
     public OptionalInt nodeId(SSLSession session) throws SSLPeerUnverifiedException {
         return PeerTrustManager.identityOf((X509Certificate) session.getPeerCertificates()[0])
                 .nodeId();
+    }
+
+    /**
+     * Like {@link #nodeId(SSLSession)}, for a server that exposes only the peer's certificates. This method checks the
+     * identity, but not the signatures, so every TLS port of the server must use {@link #trustManager}.
+     *
+     * @param chain such as the request attribute {@code jakarta.servlet.request.X509Certificate}
+     * @throws SSLPeerUnverifiedException if the chain is null or empty, as without TLS, or its identity is not allowed
+     * @throws CredentialsException if the first certificate has no valid SPIFFE ID
+     */
+    public OptionalInt nodeId(X509Certificate @Nullable [] chain) throws SSLPeerUnverifiedException {
+        SpiffeId peer = chain == null || chain.length == 0 ? null : PeerTrustManager.identityOf(chain[0]);
+        if (peer == null || !own.sharesNamespaceWith(peer) || !isAllowed.test(peer)) {
+            throw new SSLPeerUnverifiedException("the peer has not presented the certificate of an allowed identity");
+        }
+        return peer.nodeId();
     }
 }

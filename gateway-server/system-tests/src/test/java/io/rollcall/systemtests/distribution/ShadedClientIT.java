@@ -92,11 +92,11 @@ class ShadedClientIT {
     @TempDir
     private Path dir;
 
-    private static Path artifact(String name, String suffix) {
+    static Path artifact(String name, String suffix) {
         return released("maven/io/rollcall/%1$s/VERSION/%1$s-VERSION%2$s".formatted(name, suffix));
     }
 
-    private static Path jarOf(Class<?> type) throws Exception {
+    static Path jarOf(Class<?> type) throws Exception {
         return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 

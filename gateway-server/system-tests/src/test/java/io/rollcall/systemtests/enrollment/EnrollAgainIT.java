@@ -101,9 +101,14 @@ class EnrollAgainIT {
     }
 
     static Stream<Object[]> sharedCases() throws IOException {
+        return rows("enroll-again");
+    }
+
+    static Stream<Object[]> rows(String section) throws IOException {
         return Files.readAllLines(Path.of("../../gateway-client/client-cases.txt")).stream()
-                .dropWhile(line -> !line.equals("[enroll-again]"))
-                .skip(2)
+                .dropWhile(line -> !line.equals("[" + section + "]"))
+                .skip(1)
+                .filter(line -> !line.startsWith("#"))
                 .takeWhile(line -> !line.isBlank())
                 .map(line -> line.split(" *\\| *", -1));
     }
@@ -226,7 +231,7 @@ class EnrollAgainIT {
         List<Callable<Path>> writes = List.of(
                 () -> Files.createDirectory(staged),
                 () -> Files.writeString(staged.resolve("cert.pem"), "-----BEGIN"),
-                () -> Files.createSymbolicLink(staged.resolve("current"), staged.getFileName()));
+                () -> Files.createSymbolicLink(staged.resolve("link"), staged.getFileName()));
         for (Callable<Path> write : writes.subList(0, steps)) {
             write.call();
         }

@@ -48,7 +48,7 @@ final class EnrolledFiles {
                                 .validity(expiresAt.minus(Duration.ofHours(2)), expiresAt),
                         real.getPublicKey());
         Files.writeString(directory.resolve("cert.pem"), PemText.of(other));
-        Files.writeString(directory.resolve("token.jwt"), "an.old.token");
+        Files.writeString(directory.resolve("token.jwt"), "an.old.token\n");
     }
 
     static void setEnrollAddress(Path directory, String address) throws IOException {

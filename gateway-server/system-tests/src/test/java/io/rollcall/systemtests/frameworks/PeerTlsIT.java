@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
@@ -26,6 +29,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -33,6 +37,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -49,6 +54,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests {@link PeerTls} with the JDK's sockets. {@link AdapterTlsIT} tests it with the frameworks. */
 class PeerTlsIT {
@@ -144,6 +150,39 @@ class PeerTlsIT {
         assertThatThrownBy(() -> connect(peers.issue(alpha.operatorSpec("monitor")), server))
                 .hasMessageContaining("operator/monitor is not allowed");
         assertThatThrownBy(() -> node.allowing("monitor")).hasMessageContaining("invalid identity 'monitor'");
+    }
+
+    @Test
+    void aServletsCertificates_giveTheNodeId_onlyOfAnAllowedIdentity() throws Exception {
+        X509Certificate[] peer = {alpha.node(2).credential().certificate()};
+        X509Certificate[] reader = read(alpha.readerDirectory()).keyManager().getCertificateChain("");
+        X509Certificate[] foreign = {
+            gateway.certs().namespace("beta").node(1).credential().certificate()
+        };
+
+        assertThat(node.nodeId(peer)).hasValue(2);
+        assertThat(node.allowing("reader/monitor").nodeId(reader)).isEmpty();
+        for (X509Certificate[] chain : new X509Certificate[][] {null, {}, reader, foreign}) {
+            assertThatThrownBy(() -> node.nodeId(chain)).isInstanceOf(SSLPeerUnverifiedException.class);
+        }
+    }
+
+    @Test
+    void theKeyManager_logsItsRefusalOnce() throws Exception {
+        SSLContext server = read(alpha.nodeDirectory(1)).sslContext();
+        serverOptions = socket -> socket.setWantClientAuth(true);
+        Logger logger = (Logger) LoggerFactory.getLogger(node.keyManager().getClass());
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> connect(peers.valid(), server)).isInstanceOf(SSLException.class);
+            }
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).singleElement().asString().contains("ERROR", "setNeedClientAuth(true)");
     }
 
     @Test

@@ -34,8 +34,8 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
         this(message, isTransient, false);
     }
 
-    /** Matches the name of a TLS alert in a BoringSSL error message. */
-    private static final Pattern ALERT = Pattern.compile("(?:TLSV1|TLSV13|SSLV3)_ALERT_([A-Z_]+)");
+    /** Matches the name of a TLS alert in an error message of BoringSSL or the JDK. */
+    private static final Pattern ALERT = Pattern.compile("(?:(?:TLSV13?|SSLV3)_ALERT_|Received fatal alert: )(\\w+)");
 
     /**
      * Diagnoses why a call failed. Returns empty if the failure is not a recognized connection or credential problem.
@@ -111,7 +111,8 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
 
     /**
      * An alert during the handshake is not authenticated. Under TLS 1.3, the gateway refuses a certificate only after
-     * the client has completed its handshake (RFC 8446 §2).
+     * the client has completed its handshake (RFC 8446 §2). The JDK's TLS reports both cases with the same exception,
+     * so its alerts prove nothing.
      */
     public static boolean provesRevocation(Throwable failure) {
         return causes(failure).stream()
@@ -121,7 +122,7 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
     }
 
     private static String describeAlert(String alert, NodeCredentials files) {
-        return switch (alert) {
+        return switch (alert.toUpperCase(Locale.ROOT)) {
             case "CERTIFICATE_REQUIRED" -> "requires a client certificate, but received none";
             case "CERTIFICATE_EXPIRED" ->
                 "refuses " + files.certificate() + ": the certificate has expired; replace it with a new one";

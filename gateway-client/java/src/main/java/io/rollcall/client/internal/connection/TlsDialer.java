@@ -8,8 +8,6 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.credentials.BearerToken;
@@ -83,7 +81,8 @@ public final class TlsDialer implements Dialer {
                 chain[0].getNotAfter().toInstant());
         this.token = new BearerToken(files.token(), chain[0]);
         try {
-            this.tls = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
+            // gRPC selects the JDK's TLS if Netty cannot load BoringSSL, as with a noexec temporary directory.
+            this.tls = GrpcSslContexts.forClient()
                     .protocols("TLSv1.3", "TLSv1.2")
                     .keyManager(privateKey, chain)
                     // Use JKS for Netty's in-memory key store. The default, PKCS12, would spend 10,000 key derivation

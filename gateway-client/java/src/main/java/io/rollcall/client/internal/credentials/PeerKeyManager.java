@@ -9,19 +9,24 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Presents the client's latest certificate to peers. The TLS library checks whether its key type is suitable. */
 public final class PeerKeyManager extends X509ExtendedKeyManager {
+    private static final Logger log = LoggerFactory.getLogger(PeerKeyManager.class);
     private static final String ALIAS = "rollcall";
 
     /** The extended key usage {@code serverAuth} (RFC 5280 §4.2.1.12). */
     private static final String SERVER_PURPOSE = "1.3.6.1.5.5.7.3.1";
 
     private final Supplier<PrivateKeyEntry> latest;
+    private final AtomicBoolean hasLogged = new AtomicBoolean();
 
     public PeerKeyManager(Supplier<PrivateKeyEntry> latest) {
         this.latest = latest;
@@ -60,10 +65,14 @@ public final class PeerKeyManager extends X509ExtendedKeyManager {
     }
 
     /** A trust manager cannot refuse a client without a certificate, because it is never called for one. */
-    private static String serverAlias(boolean admitsAnonymousClients) {
+    private String serverAlias(boolean admitsAnonymousClients) {
         if (admitsAnonymousClients) {
-            throw new IllegalStateException(
-                    "a server with peer TLS must require client certificates; call setNeedClientAuth(true)");
+            String problem = "a server with peer TLS must require client certificates; call setNeedClientAuth(true)";
+            // Most servers discard a handshake's exception. Anyone can start a handshake, so it is logged only once.
+            if (!hasLogged.getAndSet(true)) {
+                log.error("Refusing all TLS handshakes: {}", problem);
+            }
+            throw new IllegalStateException(problem);
         }
         return ALIAS;
     }

@@ -10,7 +10,6 @@ import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.Target;
-import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.join.JoinToken;
 import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.Host;
@@ -148,7 +147,7 @@ public final class Enrollment {
     private boolean isForAnotherGateway(JoinToken token, EnrollmentState state, EnrollmentOptions options) {
         boolean isOwnToken = token.secret().isPresent() && state.joinTokenId().equals(tokenId(token));
         if (isOwnToken
-                || CredentialFile.certificates(state.files().caCertificates()).stream()
+                || directory.gatewayCas().stream()
                         .anyMatch(ca -> KeyFingerprint.of(ca.getPublicKey()).equals(token.pin()))) {
             return false;
         }
@@ -273,6 +272,7 @@ public final class Enrollment {
 
     private EnrollmentState renew(EnrollmentState state, List<HostPort> addresses, boolean isProvisional) {
         writer.requireWritable();
+        state.damage().ifPresent(damage -> log.warn("Repairing {}: {}", directory.path(), damage));
         writer.publish(requestRenewal(state, state.kubernetesToken(), addresses, List.of(), isProvisional)
                 .files(state.joinTokenId(), state.kubernetesToken()));
         return directory.state();
@@ -307,7 +307,7 @@ public final class Enrollment {
         if (isProvisional) {
             request.reportInstalled(state.version());
         }
-        List<X509Certificate> cas = CredentialFile.certificates(state.files().caCertificates());
+        List<X509Certificate> cas = directory.gatewayCas();
         String source = directory.path().resolve(EnrollmentDirectory.GATEWAY_CA).toString();
         EnrollmentReply reply =
                 ports.send(addresses, fallbacks, timeout, (port, share) -> port.send(request, cas, source, share));

@@ -4,19 +4,25 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.internal.credentials.BearerToken;
 import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.client.internal.credentials.JsonFields;
 import io.rollcall.pem.KeyPairPem;
 import io.rollcall.pem.PemException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads an enrolled credentials directory, which {@link EnrollmentWriter} writes. The Python client shares the layout.
@@ -26,16 +32,21 @@ import java.util.stream.Stream;
  *   current  → issued-…/             replaced by each renewal, in one rename
  *   cert.pem → current/cert.pem      likewise token.jwt, ca.pem, bundle.pem and enrollment.json
  * </pre>
+ *
+ * <p>A copy or a crash can leave any part of this layout. A renewal restores the rest, and needs only the key, the
+ * gateway's CA and the state. The last two are therefore read from wherever they have survived.
  */
 public record EnrollmentDirectory(Path path) {
     static final String KEY = "key.pem";
     static final String CURRENT = "current";
+    static final String ISSUED_PREFIX = "issued-";
     static final String CERTIFICATE = "cert.pem";
     static final String TOKEN = "token.jwt";
     public static final String GATEWAY_CA = "ca.pem";
     public static final String BUNDLE = "bundle.pem";
     static final String STATE = "enrollment.json";
     static final List<String> LINKS = List.of(CERTIFICATE, TOKEN, GATEWAY_CA, BUNDLE, STATE);
+    private static final Logger log = LoggerFactory.getLogger(EnrollmentDirectory.class);
 
     /** Returns the enrolled directory that contains the given certificate, key and token, if there is one. */
     public static Optional<EnrollmentDirectory> containing(NodeCredentials files) {
@@ -51,34 +62,66 @@ public record EnrollmentDirectory(Path path) {
         return file.toAbsolutePath().normalize();
     }
 
-    /** Returns false if the directory was copied without its symbolic links, and so cannot be renewed atomically. */
+    /** Is also true if the state is damaged or only its link remains, so that the node is not taken for a new one. */
     boolean isEnrolled() {
-        return Files.isSymbolicLink(path.resolve(CURRENT))
-                && Files.exists(path.resolve(CURRENT).resolve(STATE));
+        return Files.exists(path.resolve(STATE), NOFOLLOW_LINKS) || findState().isPresent();
     }
 
-    /** Returns a credential file that is not part of an intact enrollment, and that enrolling would replace. */
+    /** Returns a credential file that is not part of an enrollment, and that enrolling would replace. */
     Optional<Path> foreignFile() {
         return Stream.concat(LINKS.stream(), Stream.of(CURRENT, "tls.crt", "tls.key"))
                 .map(path::resolve)
-                .filter(file -> Files.exists(file, NOFOLLOW_LINKS) && !isOwnLink(file))
+                .filter(file -> Files.exists(file, NOFOLLOW_LINKS) && !isEnrolled())
                 .findFirst();
     }
 
-    private static boolean isOwnLink(Path file) {
+    /** Returns the target of a link, or this directory if there is no such link. */
+    Path target(String link) {
         try {
-            Path target = Files.readSymbolicLink(file);
-            return file.endsWith(CURRENT)
-                    ? Files.exists(file.resolve(STATE)) // Otherwise the key was enrolled, but its state is lost.
-                    : target.equals(Path.of(CURRENT).resolve(file.getFileName()));
+            return path.resolve(Files.readSymbolicLink(path.resolve(link)));
         } catch (IOException notALink) {
-            return false;
+            return path;
         }
+    }
+
+    boolean isLinked(String name) {
+        return target(name).equals(path.resolve(CURRENT).resolve(name));
+    }
+
+    /** Returns the directories that may hold issued files. The names of the {@code issued-…} ones sort by time. */
+    private Stream<Path> sources(Path... preferred) {
+        Stream<String> others = Stream.ofNullable(path.toFile().list())
+                .flatMap(Stream::of)
+                .filter(name -> name.startsWith(ISSUED_PREFIX) || name.equals(CURRENT))
+                .sorted(Comparator.reverseOrder());
+        return Stream.concat(Stream.of(preferred), others.map(path::resolve));
+    }
+
+    private static <T> Optional<T> firstReadable(Stream<Path> sources, Function<Path, T> reader) {
+        for (Path source : sources.toList()) {
+            try {
+                return Optional.of(reader.apply(source));
+            } catch (CredentialsException | IllegalArgumentException e) {
+                log.trace("Cannot use {}: {}", source, e.getMessage());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private CredentialsException lost(String name) {
+        return new CredentialsException(path.resolve(name) + " is missing, unreadable or damaged; restore it, or"
+                + " enroll an empty directory with a token from 'rollcall join-token create --node-id'");
+    }
+
+    /** Prefers the file that connections use, which an operator may have replaced. */
+    List<X509Certificate> gatewayCas() {
+        Stream<Path> files = sources(path, target(CURRENT)).map(source -> source.resolve(GATEWAY_CA));
+        return firstReadable(files, CredentialFile::certificates).orElseThrow(() -> lost(GATEWAY_CA));
     }
 
     /** @throws CredentialsException if the key cannot be read */
     KeyPair key() {
-        Path file = path.resolve(KEY);
+        Path file = Optional.of(path.resolve(KEY)).filter(Files::exists).orElseThrow(() -> lost(KEY));
         try {
             return KeyPairPem.parse(CredentialFile.read(file));
         } catch (PemException e) {
@@ -89,36 +132,55 @@ public record EnrollmentDirectory(Path path) {
     /**
      * Reads the latest state. The link {@code current} is resolved once, so all files belong to the same renewal.
      *
-     * @throws CredentialsException if a file cannot be read or is damaged
+     * @throws CredentialsException if the directory has lost its state
      */
     public EnrollmentState state() {
+        return findState().orElseThrow(() -> lost(STATE));
+    }
+
+    private Optional<EnrollmentState> findState() {
+        Path current = target(CURRENT);
+        boolean hasLinks = !current.equals(path) && LINKS.stream().allMatch(this::isLinked);
+        return firstReadable(sources(current, path), issued -> read(issued, hasLinks && issued.equals(current)));
+    }
+
+    private EnrollmentState read(Path issued, boolean isLinked) {
+        JsonFields json = JsonFields.parse(CredentialFile.read(issued.resolve(STATE)));
+        NodeCredentials files = new NodeCredentials(
+                issued.resolve(CERTIFICATE), path.resolve(KEY), path.resolve(GATEWAY_CA), issued.resolve(TOKEN));
+        X509Certificate usable = null;
+        String damage = isLinked ? null : "its links are missing or were replaced";
         try {
-            Path issued = path.resolve(Files.readSymbolicLink(path.resolve(CURRENT)));
-            JsonFields json = JsonFields.parse(CredentialFile.read(issued.resolve(STATE)));
-            NodeCredentials files = new NodeCredentials(
-                    issued.resolve(CERTIFICATE), path.resolve(KEY), issued.resolve(GATEWAY_CA), issued.resolve(TOKEN));
-            X509Certificate certificate =
-                    CredentialFile.certificates(files.certificate()).get(0);
-            return new EnrollmentState(
-                    json.text("namespace"),
-                    json.text("identity"),
-                    json.addresses("targets"),
-                    json.addresses("enroll_addresses"),
-                    json.text("version"),
-                    Instant.ofEpochSecond(json.seconds("renew_at")),
-                    certificate.getNotBefore().toInstant(),
-                    certificate.getNotAfter().toInstant(),
-                    json.optionalText("join_token_id"),
-                    json.optionalText("kubernetes_token_file").map(Path::of),
-                    files);
-        } catch (IOException e) {
-            throw new CredentialsException(
-                    "cannot read " + path.resolve(CURRENT) + ": " + e.getClass().getSimpleName(), e);
-        } catch (IllegalArgumentException e) {
-            throw new CredentialsException(
-                    path.resolve(STATE) + " is damaged: " + e.getMessage()
-                            + "; enroll with a new join token in an empty directory",
-                    e);
+            usable = validate(files);
+            CredentialFile.certificates(issued.resolve(BUNDLE));
+        } catch (CredentialsException e) {
+            damage = e.getMessage();
         }
+        return new EnrollmentState(
+                json.text("namespace"),
+                json.text("identity"),
+                json.addresses("targets"),
+                json.addresses("enroll_addresses"),
+                json.text("version"),
+                Instant.ofEpochSecond(json.seconds("renew_at")),
+                usable == null ? Instant.EPOCH : usable.getNotBefore().toInstant(),
+                usable == null ? Instant.EPOCH : usable.getNotAfter().toInstant(),
+                json.optionalText("join_token_id"),
+                json.optionalText("kubernetes_token_file").map(Path::of),
+                files,
+                Optional.ofNullable(damage));
+    }
+
+    /** Returns the certificate, or throws unless a client can connect with these files. */
+    private X509Certificate validate(NodeCredentials files) {
+        X509Certificate certificate =
+                CredentialFile.certificates(files.certificate()).get(0);
+        String token = new String(CredentialFile.read(files.token()), StandardCharsets.US_ASCII);
+        BearerToken.validate(token.strip(), certificate, files.token());
+        if (!token.endsWith("\n") || !certificate.getPublicKey().equals(key().getPublic())) {
+            throw new CredentialsException("the key, the certificate and the token are incomplete or do not match");
+        }
+        CredentialFile.certificates(files.caCertificates());
+        return certificate;
     }
 }

@@ -114,10 +114,13 @@ final class EnrollmentReply {
     }
 
     /**
-     * Returns whether the installed credentials are due or outdated. If the reply to a new enrollment was lost, the
+     * Returns whether the installed credentials are damaged, due or outdated. If an enrollment's reply was lost, the
      * version may be unchanged, although the namespace was recreated or the node has become ephemeral.
      */
     boolean supersedes(EnrollmentState installed, Instant now) {
+        if (installed.damage().isPresent()) {
+            return true;
+        }
         byte[] bundle = CredentialFile.read(installed.files().certificate().resolveSibling(EnrollmentDirectory.BUNDLE));
         X509Certificate old =
                 CredentialFile.certificates(installed.files().certificate()).get(0);

@@ -15,10 +15,11 @@ import java.util.Optional;
  * @param version an opaque value that changes with the gateways' addresses and CAs
  * @param renewAt the time of the next renewal, on this machine's clock
  * @param notBefore the start of the certificate's validity
- * @param expiresAt the time at which the certificate and the token expire
+ * @param expiresAt the time at which the certificate and the token expire, or the epoch if they are unusable
  * @param joinTokenId the id of the join token that enrolled the key, or empty for a Kubernetes pod
  * @param kubernetesToken the service account token that each renewal presents, or empty outside Kubernetes
  * @param files the files of this renewal. The next renewal writes other files, and a later renewal deletes these.
+ * @param damage a fault of the directory that a renewal repairs
  */
 public record EnrollmentState(
         String namespace,
@@ -31,11 +32,17 @@ public record EnrollmentState(
         Instant expiresAt,
         Optional<String> joinTokenId,
         Optional<Path> kubernetesToken,
-        NodeCredentials files) {
+        NodeCredentials files,
+        Optional<String> damage) {
 
     public EnrollmentState {
         targets = List.copyOf(targets);
         enrollAddresses = List.copyOf(enrollAddresses);
+    }
+
+    /** Returns whether a client can load the credentials, which may have expired. */
+    public boolean isUsable() {
+        return expiresAt.isAfter(Instant.EPOCH);
     }
 
     /** Returns whether the certificate and the token are valid at the given time. */

@@ -1,6 +1,7 @@
 package io.rollcall.client.internal.enrollment;
 
 import static io.rollcall.client.internal.enrollment.EnrollmentDirectory.CURRENT;
+import static io.rollcall.client.internal.enrollment.EnrollmentDirectory.ISSUED_PREFIX;
 import static io.rollcall.client.internal.enrollment.EnrollmentDirectory.KEY;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -42,7 +43,6 @@ import org.slf4j.LoggerFactory;
  * another user, such as root, does not lock the owner out.
  */
 final class EnrollmentWriter {
-    private static final String ISSUED_PREFIX = "issued-";
     private static final Logger log = LoggerFactory.getLogger(EnrollmentWriter.class);
     /** A newer {@code issued-…} directory is not deleted, because another process may be about to publish it. */
     private static final Duration MIN_AGE = Duration.ofMinutes(1);
@@ -104,22 +104,32 @@ final class EnrollmentWriter {
         return ((Integer) Files.getAttribute(path, "unix:mode") & SHARED_WITH_GROUP) == SHARED_WITH_GROUP;
     }
 
-    /** Stores the files, given by name, and makes them current in one rename. */
+    /**
+     * Stores the files, makes them current in one rename, and then restores any missing links.
+     *
+     * @param files the contents by name. The state must come last, so that a directory with a state is complete.
+     */
     void publish(Map<String, String> files) {
-        Path current = path.resolve(CURRENT);
+        EnrollmentDirectory directory = new EnrollmentDirectory(path);
+        Path previous = directory.target(CURRENT);
         try {
-            Path issued = Files.createTempDirectory(path, ISSUED_PREFIX);
-            Path previous = Files.isSymbolicLink(current) ? path.resolve(Files.readSymbolicLink(current)) : issued;
+            Path issued = Files.createTempDirectory(path, ISSUED_PREFIX + System.currentTimeMillis() + "-");
+            Path link = issued.resolve("link");
             try {
+                Files.createSymbolicLink(link, issued.getFileName());
                 stage(issued, files);
-                Files.move(issued.resolve(CURRENT), current, StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
                 delete(issued);
-                removeDanglingLinks();
                 throw e;
             }
+            deleteOlderThan(issued, List.of(previous, directory.target(CURRENT)));
+            replace(path.resolve(CURRENT), link);
+            for (String name : files.keySet()) {
+                if (!directory.isLinked(name)) {
+                    replace(path.resolve(name), Files.createSymbolicLink(link, Path.of(CURRENT, name)));
+                }
+            }
             DurableFiles.forceDirectory(path);
-            deleteOlderThan(issued, List.of(previous, path.resolve(Files.readSymbolicLink(current))));
         } catch (IOException | UnsupportedOperationException e) {
             throw unwritable(e);
         }
@@ -129,26 +139,25 @@ final class EnrollmentWriter {
         for (Map.Entry<String, String> file : files.entrySet()) {
             write(Files.createFile(issued.resolve(file.getKey())), file.getValue(), "rw-r--r--");
         }
-        Files.createSymbolicLink(issued.resolve(CURRENT), issued.getFileName());
         boolean isGroupWritable =
                 isSharedWithGroup() && Files.getPosixFilePermissions(path).containsAll(mode("----w----"));
         Files.setPosixFilePermissions(issued, mode(isGroupWritable ? "rwxrwxr-x" : "rwxr-xr-x"));
         DurableFiles.forceDirectory(issued);
-        for (String name : files.keySet()) {
-            try {
-                Files.createSymbolicLink(path.resolve(name), Path.of(CURRENT, name));
-            } catch (FileAlreadyExistsException e) {
-                log.trace("{} exists from an earlier enrollment or renewal", e.getFile());
-            }
-        }
+        DurableFiles.forceDirectory(path);
     }
 
-    private void removeDanglingLinks() throws IOException {
-        for (String name : EnrollmentDirectory.LINKS) {
-            if (Files.isSymbolicLink(path.resolve(name)) && !Files.exists(path.resolve(name))) {
-                Files.deleteIfExists(path.resolve(name));
+    /**
+     * A link cannot replace a directory, which a copy may have here. That directory is renamed onto an empty one, which
+     * fails harmlessly if another process has just replaced it. OverlayFS can only delete a directory of the image.
+     */
+    private void replace(Path file, Path link) throws IOException {
+        if (Files.isDirectory(file, NOFOLLOW_LINKS)) {
+            Path aside = Files.createTempDirectory(path, ISSUED_PREFIX + "0-");
+            if (!file.toFile().renameTo(aside.toFile()) && Files.isDirectory(file, NOFOLLOW_LINKS)) {
+                delete(file);
             }
         }
+        Files.move(link, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void deleteOlderThan(Path latest, List<Path> kept) throws IOException {

@@ -79,17 +79,19 @@ public final class Renewer implements Renewal {
     }
 
     /**
-     * Renews on the calling thread if the credentials cannot be used now. Must be called before {@link #start}.
+     * Renews on the calling thread if the credentials are damaged or not valid now. Call this before {@link #start}.
      *
-     * @throws CredentialsException unless the renewal succeeds or fails transiently
+     * @throws CredentialsException if the renewal fails, unless the present credentials are valid, or the failure is
+     *     transient and a client can load them
      */
     public void renewIfInvalid() {
-        if (!state().isValidAt(clock.instant().plus(MIN_DELAY)) && isWritable.getAsBoolean()) {
+        boolean isValid = state().isValidAt(clock.instant().plus(MIN_DELAY));
+        if (needsRepair() || (!isValid && isWritable.getAsBoolean())) {
             try {
                 renewal.accept(List.of());
                 reload();
             } catch (EnrollmentException e) {
-                if (!e.isTransient()) {
+                if (!isValid && !(e.isTransient() && state().isUsable())) {
                     throw e;
                 }
                 recordFailure(e);
@@ -159,6 +161,9 @@ public final class Renewer implements Renewal {
                 return false;
             }
             state = latest;
+            if (needsRepair()) {
+                return false; // A repair that has failed halfway keeps its retry delay.
+            }
             dueAt = monotonic(latest.renewAt());
             lastFailure = null;
             backoff.reset();
@@ -168,10 +173,14 @@ public final class Renewer implements Renewal {
         return true;
     }
 
+    private boolean needsRepair() {
+        return state().damage().isPresent() && isWritable.getAsBoolean();
+    }
+
     private synchronized boolean isDue() {
         Instant now = clock.instant();
         return scheduler.nanoTime() - dueAt >= 0
-                || (lastFailure == null && (!now.isBefore(state.renewAt()) || !state.isValidAt(now)));
+                || (lastFailure == null && (needsRepair() || !now.isBefore(state.renewAt()) || !state.isValidAt(now)));
     }
 
     private void recordFailure(CredentialsException failure) {

@@ -30,7 +30,8 @@ class EnrollmentRequestTest {
                 Instant.EPOCH,
                 Optional.empty(),
                 Optional.of(file),
-                NodeCredentials.fromDirectory(dir));
+                NodeCredentials.fromDirectory(dir),
+                Optional.empty());
         for (String token : List.of("first", "second")) {
             Files.writeString(file, token + "\n");
             JWSObject request = JWSObject.parse(EnrollmentRequest.renewal(key, state, state.kubernetesToken())

@@ -94,9 +94,9 @@ class EnrollmentWriterTest {
 
     @Test
     void aFailedWrite_leavesNothingBehind() throws IOException {
-        Files.createFile(Files.createDirectory(dir.resolve("current")).resolve("obstacle"));
-        assertThatThrownBy(() -> writer().publish(files("a"))).hasMessageContaining("cannot write to");
-        assertThat(names()).containsExactly("current");
+        assertThatThrownBy(() -> writer().publish(Map.of("cert.pem", "a", "no/such/directory", "b")))
+                .hasMessageContaining("cannot write to");
+        assertThat(names()).isEmpty();
     }
 
     @Test
@@ -104,6 +104,9 @@ class EnrollmentWriterTest {
         writer().publish(files("a"));
         assertThat(new EnrollmentDirectory(dir).foreignFile()).isEmpty();
         Files.delete(dir.resolve("current/enrollment.json"));
-        assertThat(new EnrollmentDirectory(dir).foreignFile()).contains(dir.resolve("current"));
+        assertThat(new EnrollmentDirectory(dir).isEnrolled()).isTrue();
+        assertThatThrownBy(new EnrollmentDirectory(dir)::state).hasMessageContaining("enrollment.json is missing");
+        Files.delete(dir.resolve("enrollment.json"));
+        assertThat(new EnrollmentDirectory(dir).foreignFile()).contains(dir.resolve("cert.pem"));
     }
 }

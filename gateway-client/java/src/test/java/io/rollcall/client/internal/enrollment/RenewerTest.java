@@ -3,6 +3,7 @@ package io.rollcall.client.internal.enrollment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.ManualScheduler;
 import io.rollcall.client.NodeCredentials;
@@ -28,6 +29,7 @@ class RenewerTest {
     private long wallClockStep;
     private boolean isWritable = true;
     private RuntimeException failure;
+    private String damage;
     private EnrollmentState stored = issue();
 
     private Instant now() {
@@ -50,7 +52,8 @@ class RenewerTest {
                 now().plusSeconds(3600),
                 Optional.empty(),
                 Optional.empty(),
-                NodeCredentials.fromDirectory(Path.of("issued-" + attempts.size())));
+                NodeCredentials.fromDirectory(Path.of("issued-" + attempts.size())),
+                Optional.ofNullable(damage));
     }
 
     private Renewer create() {
@@ -183,5 +186,24 @@ class RenewerTest {
         assertThat(start().lastFailure()).isPresent();
         failure = EnrollmentFailures.permanent("identity_revoked", "revoked");
         assertThatThrownBy(this::start).isSameAs(failure);
+    }
+
+    @Test
+    void damage_causesARenewal_whoseRetryDelaySurvivesFurtherChanges() {
+        start();
+        damage = "a link is missing";
+        failure = new CredentialsException("cannot replace the link");
+        while (elapsed() < 25) {
+            stored = issue();
+            scheduler.runNext();
+        }
+        assertThat(attempts).hasSize(1);
+        assertThat(notified).isEmpty();
+
+        damage = null;
+        failure = null;
+        runUntil(200);
+        assertThat(attempts).hasSize(2);
+        assertThat(notified).containsExactly(stored);
     }
 }

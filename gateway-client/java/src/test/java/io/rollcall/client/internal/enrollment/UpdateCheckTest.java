@@ -43,7 +43,8 @@ class UpdateCheckTest {
                 Instant.EPOCH,
                 Optional.empty(),
                 Optional.empty(),
-                NodeCredentials.fromDirectory(Path.of("node"))));
+                NodeCredentials.fromDirectory(Path.of("node")),
+                Optional.empty()));
     }
 
     private List<String> report(EnrollmentState state) {
