@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
 /** The options that all commands share for connecting and authenticating to a gateway. */
 final class GatewayOptions {
     /**
-     * gRPC's logger. It is held in a field because java.util.logging references loggers only weakly, and the configured
-     * log level would be lost if the logger were garbage collected.
+     * The parent of gRPC's and Netty's loggers. It is held in a field because java.util.logging references loggers only
+     * weakly, and the configured log level would be lost if the logger were garbage collected.
      */
-    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
+    private static final Logger LIBRARY_LOG = Logger.getLogger("io");
 
     @Option(
             names = "--target",
@@ -136,9 +136,9 @@ final class GatewayOptions {
     }
 
     GatewayClient open(List<String> addresses) {
-        // Turn off gRPC's logging. Otherwise, gRPC would log a stack trace for each error that the commands already
-        // report.
-        GRPC_LOG.setLevel(Level.OFF);
+        // gRPC would log a stack trace for each error that the commands already report, and Netty would report a
+        // noexec temporary directory in every command.
+        LIBRARY_LOG.setLevel(Level.OFF);
         GatewayClientBuilder builder =
                 GatewayClient.builder().targets(addresses).credentials(files()).deadline(timeout());
         serverName().ifPresent(builder::serverName);

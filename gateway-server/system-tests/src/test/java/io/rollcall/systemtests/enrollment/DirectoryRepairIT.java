@@ -96,6 +96,9 @@ class DirectoryRepairIT {
             assertIntact();
             assertThat(Files.readString(node.resolve("cert.pem"))).isNotIn(before.values());
             assertThat(node.resolve("key.pem")).hasContent(before.get(node.resolve("key.pem")));
+        } else if (caller == Caller.CLI_WITH_TOKEN && history.equals("expired read-only")) {
+            // The other callers wait for this very command to renew the directory.
+            assertThat(result.error()).contains("have expired, and this user cannot write to");
         } else {
             assertThat(tree()).isEqualTo(before);
             assertThat(result.isTransient()).as(result.error()).isEqualTo(outcome.equals("transient"));
