@@ -225,7 +225,9 @@ class Calls:
         """
         failure = _explain(connection, error)
         if connection.is_retired:  # The client itself closed this connection, so there is no reason to fail over.
-            return GatewayError(str(failure), "UNAVAILABLE", failure.reason, failure.retry_after, is_transient=True)
+            return GatewayError(
+                str(failure), "UNAVAILABLE", reason=failure.reason, retry_after=failure.retry_after, is_transient=True
+            )
         needs_renewal = failure.code == "UNAUTHENTICATED"
         if failure.code == "DEADLINE_EXCEEDED":
             self.record_missed_deadline(connection)

@@ -6,7 +6,7 @@ import threading
 from dataclasses import replace
 from typing import Any, Dict, NamedTuple, Tuple, cast
 
-from ._credentials import Credentials, Identity, TlsMaterial, reject_encrypted_key
+from ._credentials import Identity, NodeCredentials, TlsMaterial, reject_encrypted_key
 from ._errors import CredentialsError
 
 _log = logging.getLogger("rollcall")
@@ -25,7 +25,7 @@ class Snapshot(NamedTuple):
 class PeerFiles:
     """The constructor raises CredentialsError. Later, files that cannot be used only cause a warning. Thread-safe."""
 
-    def __init__(self, credentials: Credentials, identity: Identity, alpn: Tuple[str, ...] = ()) -> None:
+    def __init__(self, credentials: NodeCredentials, identity: Identity, alpn: Tuple[str, ...] = ()) -> None:
         self.identity = identity
         self._alpn = alpn
         self._variants: Dict[Tuple[str, ...], PeerFiles] = {alpn: self}
@@ -85,5 +85,5 @@ class PeerFiles:
         return Snapshot(material, client, server)
 
 
-def _with_bundle(credentials: Credentials) -> Credentials:
+def _with_bundle(credentials: NodeCredentials) -> NodeCredentials:
     return replace(credentials, ca_certificates=credentials.certificate.with_name("bundle.pem"))

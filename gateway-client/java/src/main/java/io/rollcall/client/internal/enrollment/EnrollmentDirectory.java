@@ -146,7 +146,7 @@ public record EnrollmentDirectory(Path path) {
 
     private EnrollmentState read(Path issued, boolean isLinked) {
         JsonFields json = JsonFields.parse(CredentialFile.read(issued.resolve(STATE)));
-        NodeCredentials files = new NodeCredentials(
+        NodeCredentials files = NodeCredentials.of(
                 issued.resolve(CERTIFICATE), path.resolve(KEY), path.resolve(GATEWAY_CA), issued.resolve(TOKEN));
         X509Certificate usable = null;
         String damage = isLinked ? null : "its links are missing or were replaced";

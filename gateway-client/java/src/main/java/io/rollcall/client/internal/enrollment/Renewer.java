@@ -220,7 +220,7 @@ public final class Renewer implements Renewal {
      * @return whether newer credentials exist or are being requested
      */
     synchronized boolean onRefused(EnrollmentState refused) {
-        if (requested != null || !refused.equals(state)) {
+        if (requested != null || !refused.files().equals(state.files())) {
             return true;
         }
         if (scheduler.nanoTime() - ignoreRefusalsUntil < 0 || !isWritable.getAsBoolean()) {

@@ -206,4 +206,17 @@ class RenewerTest {
         assertThat(attempts).hasSize(2);
         assertThat(notified).containsExactly(stored);
     }
+
+    @Test
+    void credentialsThatWereReadDuringARepair_areRenewedAfterARefusal() {
+        Renewer renewer = start();
+        damage = "a link is missing";
+        EnrollmentState refused = issue();
+        damage = null;
+
+        assertThat(renewer.onRefused(refused)).isTrue();
+        scheduler.runNext();
+
+        assertThat(attempts).hasSize(1);
+    }
 }
