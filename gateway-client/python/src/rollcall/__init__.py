@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from ._credentials import NodeCredentials
     from ._enrollment import enroll
     from ._epoch_file import EpochFile
-    from ._errors import CredentialsError, EpochEndedError, GatewayError
+    from ._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
     from ._member import ClusterMember
     from ._model import (
         ClusterStart,
@@ -52,6 +52,7 @@ __all__ = [
     "ClusterView",
     "ClusterWatch",
     "CredentialsError",
+    "EnrollmentError",
     "EpochEndedError",
     "EpochFile",
     "GatewayClient",

@@ -65,7 +65,8 @@ class JoiningNodesIT {
             StringWriter watched = new StringWriter();
             CompletableFuture<Void> watch =
                     CompletableFuture.runAsync(() -> run(watched, "node", "watch", "--count=6"));
-            await().untilAsserted(() -> assertThat(watched.toString()).containsPattern("node 1 active .*: creating the cluster"));
+            await().untilAsserted(() ->
+                    assertThat(watched.toString()).containsPattern("node 1 active .*: creating the cluster"));
             NodeCalls.reportReady(one, 1, 1);
             assertWaits("", "joining", "", "");
             assertLeaderMissing(0);
