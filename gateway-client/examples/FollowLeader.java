@@ -25,7 +25,7 @@ public class FollowLeader {
 
         ClusterMember member = client.join(NodeDescription.of(client.localAddress(), server.getLocalPort()));
         member.start(start -> {
-            // Rollcall elects nobody. Here, the node that creates the cluster leads it, and has no successor.
+            // Rollcall does not elect leaders. Here, the creator of the cluster leads it, and has no successor.
             // A real cluster runs an election, such as Raft's, and reports each winner with its term.
             if (start.bootstrap()) {
                 member.reportLeader(member.nodeId(), OptionalLong.of(1));
@@ -43,8 +43,9 @@ public class FollowLeader {
             }
             Thread.sleep(1000);
         }
-        System.err.println("the session has ended: " + member.state());
-        System.exit(1);
+        if (member.state() != SessionState.CLOSED) {
+            throw new IllegalStateException("the session has ended: " + member.state());
+        }
     }
 
     static void serve(PeerTls tls, SSLServerSocket server) {

@@ -34,7 +34,7 @@ with GatewayClient(gateway, credentials) as client:
     server, port = serve(tls, host)
     member = client.join(host, port)
     with member.start() as start:
-        # Rollcall elects nobody. Here, the node that creates the cluster leads it, and has no successor.
+        # Rollcall does not elect leaders. Here, the creator of the cluster leads it, and has no successor.
         # A real cluster runs an election, such as Raft's, and reports each winner with its term.
         if start.is_bootstrap:
             member.report_leader(member.node_id, term=1)

@@ -237,7 +237,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assert_fails("invalid name", error=ValueError, name="two words")
         for index, (host, name) in enumerate((("gpu-1", None), ("gpu-1", "rack-2"), ("(none)", None))):
             with mock.patch("socket.gethostname", return_value=host):
-                enroll(self.server.token, self.directory / str(index), timeout=TIMEOUT, name=name)
+                enroll(self.server.token, self.directory / str(index), timeout=TIMEOUT, machine_name=name)
         self.assertEqual(["gpu-1", "rack-2", None], [claims.get("name") for claims in self.server.claims])
 
     def test_a_volume_with_an_fs_group_is_shared_with_that_group(self):

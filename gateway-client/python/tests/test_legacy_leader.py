@@ -113,6 +113,14 @@ class LegacyLeaderTest(LeaderCase):
         self.assertFalse(self.first.update_leader(2))
         self.assert_never_reports_again()
 
+    def test_a_failed_report_of_itself_is_sent_later(self):
+        with self.second():
+            self.register()
+        self.failing.add(UPDATE_LEADER)
+        self.assertFalse(self.first.update_leader(1))
+        self.failing.clear()
+        self.await_leader(1)
+
     @contextlib.contextmanager
     def unnoticed(self):
         """Node 1 leads before the block, and receives no reply during it."""

@@ -4,6 +4,7 @@ import itertools
 import threading
 from unittest import mock
 
+from fake_gateway import FakeGateway
 from harness import LONG_LEASES, SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
 from rollcall import GatewayError, SessionState
 from rollcall._calls import REGISTER_NODE
@@ -86,6 +87,35 @@ class UpdateTest(GatewayCase):
         self.update("2")
         await_heartbeats(self.session, 7)
         self.assertEqual((["1"], ["registered"]), (self.sent, self.listener.events))
+
+    def test_a_full_quota_delays_the_next_update(self):
+        self.register()
+        refusal = GatewayError("full", "RESOURCE_EXHAUSTED", reason="TOO_MUCH_METADATA", retry_after=3600)
+        self.faults.append(mock.Mock(side_effect=refusal))
+        self.update("1")
+        eventually(lambda: "refused: TOO_MUCH_METADATA" in self.listener.events, "the refusal")
+        self.update("2")
+        await_heartbeats(self.session, 7)
+        self.assertEqual(["1"], self.sent)
+
+    def test_an_update_is_sent_again_after_a_restore(self):
+        for restored in ({"registry_id": "b"}, {"branch": 2}, {"revision": 4}):
+            with self.subTest(restored):
+                gateway = FakeGateway(self.files)
+                self.addCleanup(gateway.close)
+                gateway.state = {"registry_id": "a", "branch": 1, "revision": 5}
+                session = self.client(1, gateway.target).register("10.0.0.1", 5000)
+                session._heartbeat_interval = 0.02
+
+                def updates(requests=gateway.requests):
+                    return sum(getattr(request, "port", 0) == 6000 for request in requests)
+
+                session.update(address=("10.0.0.1", 6000))
+                eventually(lambda session=session: not session._loop._details.is_pending, "the update")
+                await_heartbeats(session, 3)
+                self.assertEqual(1, updates())
+                gateway.state = {**gateway.state, **restored}
+                eventually(lambda updates=updates: updates() == 2, "the second update")
 
     def test_a_refusal_does_not_discard_a_newer_value(self):
         def refuse(send):

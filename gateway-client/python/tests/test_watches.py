@@ -93,8 +93,8 @@ class WatchTest(GatewayCase):
 
         self.operator(self.shared()).reset_bootstrap("test", epoch=1, force=True)
         self.assertRaises(EpochEndedError, member.wait_for_view, lambda _: False, timeout=TIMEOUT)
+        eventually(lambda: next(iter(watch), None) is None, "the watch ends with the session")
         member.close()
-        self.assertEqual([], list(watch))
         self.assertNotIn("10.0.0.9", detached)
         self.assertRaisesRegex(ValueError, "the member is closed", member.watch)
 

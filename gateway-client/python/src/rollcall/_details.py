@@ -7,6 +7,7 @@ from typing import Iterator, Mapping, Optional, Sequence, Tuple
 
 from ._description import NodeDescription
 from ._errors import GatewayError
+from ._model import Revision
 
 
 class Details:
@@ -20,6 +21,21 @@ class Details:
         self._accepted = description
         self._attempted = description
         self._is_in_doubt = False  # Whether a failed attempt may have replaced the accepted details.
+        self._has_changed = False  # Whether a restore can bring back other details.
+        self.accepted_at: Optional[Revision] = None
+
+    def on_heartbeat(self, current: Revision, known: Optional[Revision]) -> bool:
+        """Returns whether the details must be sent again, because the gateway may have lost the last update.
+
+        ``known`` is the value that ``accepted_at`` had when the heartbeat was sent.
+        """
+        with self._lock:
+            if known is None or known is not self.accepted_at or not self._has_changed:
+                return False
+            is_same_history = (current.registry_id, current.branch) == (known.registry_id, known.branch)
+            may_be_lost = not is_same_history or current.number < known.number
+            self._is_in_doubt |= may_be_lost
+            return may_be_lost
 
     @property
     def is_pending(self) -> bool:
@@ -39,6 +55,7 @@ class Details:
                 self.latest.metadata if metadata is None else metadata,
                 self.latest.leader_eligible,
             )
+            self._has_changed |= self.latest != self._accepted
 
     @contextlib.contextmanager
     def sending(self) -> Iterator[NodeDescription]:

@@ -39,7 +39,7 @@ def enroll(
     *,
     kubernetes_token_file: Optional[Union[str, Path]] = None,
     timeout: float = 30.0,
-    name: Optional[str] = None,
+    machine_name: Optional[str] = None,
     replace: bool = False,
 ) -> NodeCredentials:
     """Enrolls this node into a directory, and returns credentials that a :class:`GatewayClient` renews automatically.
@@ -47,9 +47,9 @@ def enroll(
     An application can pass a token at every start. An enrolled directory uses it only if a gateway responds that the
     key is unknown or has expired, and then keeps its key and its identity. The gateway refuses that if either was
     revoked, or another key has the identity. While the gateways are down, an enrolled directory is used with a warning.
-    NodeCredentials from a gateway with another CA, as after a reinstallation, are replaced only if ``replace`` is true.
+    Credentials from a gateway with another CA, as after a reinstallation, are replaced only if ``replace`` is true.
 
-    ``name`` labels the machine, and defaults to the host name. Several processes may enroll one directory concurrently.
+    ``machine_name`` defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
 
     Transient failures are retried for up to ``timeout`` seconds. Raises EnrollmentError if a request fails or the
@@ -59,7 +59,7 @@ def enroll(
     directory, timeout = _arguments.path("directory", directory), _arguments.seconds("timeout", timeout)
     if kubernetes_token_file is not None:
         _arguments.path("kubernetes_token_file", kubernetes_token_file)
-    if name is not None and not _NAME.fullmatch(_arguments.instance("name", name, str)):
+    if machine_name is not None and not _NAME.fullmatch(_arguments.instance("machine_name", machine_name, str)):
         raise ValueError(
             "invalid name (expected: 1 to 253 letters, digits, dots, underscores and hyphens, starting with a letter or"
             " digit)"
@@ -79,7 +79,7 @@ def enroll(
     if issued is None or _needs_token(files, issued, token, pod_token, replace, timeout):
         identity = "" if issued is None else EnrollmentState.read(issued).identity
         state = EnrollmentState(token.namespace, identity, (), token.addresses, 0, token.id, pod_token)
-        _use_token(files, state, token, name or socket.gethostname(), timeout)
+        _use_token(files, state, token, machine_name or socket.gethostname(), timeout)
     return NodeCredentials.from_directory(files.path)
 
 

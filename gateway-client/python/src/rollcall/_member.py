@@ -78,10 +78,10 @@ class ClusterMember:
         self._epoch_file = epoch_file
         self._on_close = on_close
         self._wakeups = Wakeups()
-        self._loop = SessionLoop(calls, node_id, description, listener, on_event=self._on_session_event)
+        self._stream = WatchStream(calls, reads, on_change=self._on_change)
+        self._loop = SessionLoop(calls, node_id, description, listener, self._on_session_event, self._on_session_end)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
         self._requester = EpochRequester(calls, self._loop, lambda: self.view)
-        self._stream = WatchStream(calls, reads, on_change=self._on_change)
         self._lock = threading.Lock()  # Guards the fields below.
         self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
         self._latest: Optional[ClusterStart] = None
@@ -122,7 +122,7 @@ class ClusterMember:
     def watch(self, *, listener: Optional[Listener] = None) -> ClusterWatch:
         """Like :meth:`GatewayClient.watch`, but shares this member's stream instead of opening another one.
 
-        Closing the watch does not affect the member. Closing the member closes the watch.
+        Closing the watch does not affect the member. The watch ends with the member's session.
         """
         self._connections.require_own_process()
         watch = ClusterWatch(self._stream, listener)
@@ -242,8 +242,6 @@ class ClusterMember:
         if self._connections.is_inherited:
             return
         self._loop.close()
-        self._wakeups.notify()
-        self._stream.close()
         self._reports.close()
         self._requester.close()
         self._on_close(self)
@@ -304,6 +302,10 @@ class ClusterMember:
             return True
 
         return self._wait(limit, accept_result, self._describe_gateway)
+
+    def _on_session_end(self) -> None:
+        self._wakeups.notify()
+        self._stream.close()
 
     def _on_session_event(self) -> None:
         self._reports.send_soon()

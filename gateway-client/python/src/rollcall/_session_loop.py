@@ -24,7 +24,7 @@ _log = logging.getLogger("rollcall")
 
 _MAX_REGISTER_BACKOFF = 5.0
 _MIN_CALL_TIMEOUT = 1.0
-_CLEANUP_TIMEOUT = 2.0
+_LEAVE_TIMEOUT = 3.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
@@ -143,7 +143,7 @@ class SessionLoop:
                 self._calls.remove_observer(self._on_revision)
             if self.latest is None and _may_have_been_applied(e):
                 # Otherwise, the node could hold the bootstrap grant until its lease expires.
-                self._leave(self.incarnation, min(self._calls.timeout, _CLEANUP_TIMEOUT))
+                self._leave(self.incarnation, min(self._calls.timeout, _LEAVE_TIMEOUT))
             raise
 
     def _register_first(self, timeout: float, canceled: threading.Event) -> None:
@@ -201,11 +201,10 @@ class SessionLoop:
             try:
                 self._update_replies.append(self._send_registration(self._calls.timeout, self.registration.incarnation))
             except GatewayError as e:
-                if e.code == "FAILED_PRECONDITION":
-                    self.send_heartbeat_soon()  # The response states why the session has ended.
-                if not self._details.has_alternative_after(e):
-                    self._is_throttled |= e.code == "RESOURCE_EXHAUSTED"
-                    raise
+                if e.code == "FAILED_PRECONDITION" or self._details.refusals:
+                    self.send_heartbeat_soon()  # That step learns why the session has ended, or reports the refusal.
+                self._is_throttled |= e.code == "RESOURCE_EXHAUSTED"
+                raise
         self.send_heartbeat_soon()  # The gateway ignores a broken stream unless it carried the latest renewal.
         return _THROTTLED_UPDATE_INTERVAL if self._is_throttled else None
 
@@ -248,7 +247,7 @@ class SessionLoop:
         is_registered = self._state is SessionState.REGISTERED
         was_unknown = updated._is_new or updated.revision.registry_id != known.revision.registry_id
         has_new_grant = updated.is_bootstrap and not known.is_bootstrap
-        if is_registered and was_unknown:
+        if is_registered and updated._is_new:
             self.notifier.lease_lost()
         if not is_registered or was_unknown or has_new_grant or updated.epoch != known.epoch:
             self._on_registered(updated)
@@ -284,7 +283,7 @@ class SessionLoop:
             self._thread.join()
         self._updater.close()
         if was_open and remove:
-            self._leave(self.incarnation, self._calls.timeout)
+            self._leave(self.incarnation, min(self._calls.timeout, _LEAVE_TIMEOUT))
         self._on_end()
 
     def _leave(self, incarnation: int, timeout: float) -> None:
@@ -362,6 +361,7 @@ class SessionLoop:
 
     def _send_heartbeat(self) -> bool:
         self._is_heartbeat_due = False
+        accepted_at = self._details.accepted_at
         reply = self._heartbeats.send(self._heartbeat_request(), self._call_timeout())
         self._on_response()
         if reply.status != "acknowledged":
@@ -378,6 +378,9 @@ class SessionLoop:
             self._register_again(has_lost_lease=False)
         else:
             self._awaits_first_heartbeat = False
+            if self._details.on_heartbeat(Revision._of(reply), accepted_at):
+                self._is_throttled = True  # Gateways that disagree must not cause a busy loop.
+                self._updater.start()
             self._schedule_heartbeat()
             self._updater.wake()
         return True
@@ -465,6 +468,7 @@ class SessionLoop:
                 client_version=_VERSION,
             )
             reply = self._calls.call(REGISTER_NODE, request, timeout)
+            self._details.accepted_at = Revision._of(reply)
         return Registration._of(incarnation, reply)
 
     def _resolve_in_doubt(self, refusal: GatewayError, timeout: float) -> Registration:

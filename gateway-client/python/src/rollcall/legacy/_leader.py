@@ -13,11 +13,11 @@ from .._worker import Worker
 
 
 class _Claim(NamedTuple):
-    """The gateway recorded this node as the leader at ``revision``."""
+    """This node is the leader, unless the state at ``revision`` or later contradicts that."""
 
     revision: Revision
     reported_in: Optional[int]
-    """The number of the registration in which the report was accepted, or None for an unconfirmed grant."""
+    """The number of the registration in which the report was accepted, or None if it has yet to be accepted."""
 
 
 class LeaderReporter:
@@ -77,8 +77,8 @@ class LeaderReporter:
         with self._call_lock:
             with self._lock:
                 registrations = self._registrations
-                if not is_own:  # The node has stepped down, even if the report fails.
-                    self._claim = None
+                # The election has happened even if this call fails, so the previous claim must not be repeated.
+                self._claim = _Claim(self._session.registration.revision, None) if is_own else None
             report = self._session.report_leader(leader_id)
             with self._lock:
                 if is_own and report.accepted:

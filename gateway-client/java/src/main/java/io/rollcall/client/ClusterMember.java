@@ -116,6 +116,7 @@ public final class ClusterMember implements AutoCloseable {
             onChange(view());
             if (state().isTerminal()) {
                 ended.countDown();
+watchLoop.close();
             }
         });
     }
@@ -160,7 +161,8 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Passes this member's views to the listener, without a second stream to the gateway. If there already is a view,
-     * the listener receives it on this thread. Closing the result removes only the listener.
+     * the listener receives it on this thread. Closing the result removes only the listener. The watch ends with the
+     * session. The listener must return quickly, because the member needs the next view to start and to check its reports.
      */
     public ClusterWatch watch(WatchListener listener) {
         return new ClusterWatch(watchLoop, listener, () -> {});

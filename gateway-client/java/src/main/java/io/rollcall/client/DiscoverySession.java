@@ -28,8 +28,8 @@ public final class DiscoverySession extends NodeSession {
 
     /**
      * Reports to the gateway which node is the leader, and waits for the reply. An accepted report that includes a term
-     * also has the effect of {@link #markJoined}. If this node reports itself and later loses its lease, the session
-     * repeats the report, unless the client has seen another leader, term or epoch since.
+     * also has the effect of {@link #markJoined}. If this node reports itself and the call fails or the lease
+     * is later lost, the session repeats the report, unless the client has seen another leader, term or epoch since.
      *
      * @param leaderId the id of this node or of another member
      * @param term the Raft term in which the leader was elected, at least 1

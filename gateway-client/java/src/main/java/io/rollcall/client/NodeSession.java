@@ -53,8 +53,8 @@ public sealed class NodeSession implements AutoCloseable permits DiscoverySessio
 
     /**
      * Replaces the node's address, capabilities and metadata. Never blocks. The latest description is sent in the
-     * background, and is retried during an outage or at the rate limit. If it exceeds a quota of the namespace, the
-     * listener receives {@link SessionListener#updateRefused}.
+     * background, and is retried during an outage or at the rate limit, after which updates are two seconds apart. If it
+     * exceeds a quota of the namespace, the listener receives {@link SessionListener#updateRefused}.
      *
      * @throws IllegalStateException if the session has ended
      */

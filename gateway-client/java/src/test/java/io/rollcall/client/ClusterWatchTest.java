@@ -126,7 +126,8 @@ class ClusterWatchTest {
         "shared, close client, the watch is closed",
         "shared, close watch, the watch is closed",
         "member, close client, CLOSED",
-        "member, evict, EVICTED"
+        "shared, evict, the watch is closed",
+"member, evict, EVICTED"
     })
     void awaitView_thatCanNoLongerSucceed_fails(String source, String event, String message) throws Exception {
         ClusterMember member = client.join(NODE);

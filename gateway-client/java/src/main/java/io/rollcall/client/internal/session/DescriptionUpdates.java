@@ -1,5 +1,7 @@
 package io.rollcall.client.internal.session;
 
+import io.rollcall.client.Revision;
+import io.grpc.Status;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
@@ -13,6 +15,9 @@ import java.util.random.RandomGenerator;
 
 /** Tracks the description that a node must be listed with, and when to send it. Thread-safe. */
 final class DescriptionUpdates {
+    /** The time between updates that have reached a limit. It leaves half of a node's default write rate to reports. */
+    private static final Duration THROTTLED_INTERVAL = Duration.ofSeconds(2);
+
     private final LongSupplier nanoTime;
     private final Backoff backoff;
     private NodeDescription latest;
@@ -21,6 +26,10 @@ final class DescriptionUpdates {
     /** Stays true if the application returns to the accepted value, because a failed call may have been applied. */
     private boolean isPending;
 
+    /** Whether the gateway may have stored more than one description, so that a restore can bring back an old one. */
+    private boolean hasChanged;
+
+    private boolean isThrottled;
     private long notBefore;
 
     DescriptionUpdates(NodeDescription first, LongSupplier nanoTime, RandomGenerator random) {
@@ -41,12 +50,31 @@ final class DescriptionUpdates {
 
     /** Returns whether an update has become pending. */
     synchronized boolean set(NodeDescription description) {
-        latest = description;
-        return !description.equals(accepted) && markPending();
-    }
+        if (!isPending && nanoTime.getAsLong() - notBefore > 0) {
+isThrottled = false;
+}
+hasChanged |= !description.equals(latest);
+latest = description;
+return !description.equals(accepted) && markPending();
+}
+
+/** Makes an update pending if a heartbeat's revision does not prove that the gateway still has the last one. */
+synchronized void onHeartbeat(Revision current, Revision acceptedAt) {
+if (hasChanged && (!isSameHistory(current, acceptedAt) || current.number() < acceptedAt.number())) {
+isPending = true;
+isThrottled = true; // Gateways that disagree must not cause a busy loop.
+}
+}
+
+private static boolean isSameHistory(Revision one, Revision other) {
+return one.registryId().equals(other.registryId()) && one.branch() == other.branch();
+}
 
     /** Compares the gateway's entry with what it has accepted. Returns whether an update has become pending. */
-    synchronized boolean onListed(Node entry) {
+    synchronized boolean onListed(Node entry, Revision listedAt, Revision acceptedAt) {
+if (isSameHistory(listedAt, acceptedAt) && listedAt.number() < acceptedAt.number()) {
+return false; // The watch has not received the update yet.
+}
         boolean isCurrent = entry.host().equals(accepted.host())
                 && entry.port() == accepted.port()
                 && Set.copyOf(entry.capabilities()).equals(Set.copyOf(accepted.capabilities()))
@@ -70,7 +98,8 @@ final class DescriptionUpdates {
     synchronized void onAccepted(NodeDescription sent) {
         accepted = sent;
         isPending = !latest.equals(sent);
-        backoff.reset();
+        notBefore = nanoTime.getAsLong() + (isThrottled ? THROTTLED_INTERVAL.toNanos() : 0);
+backoff.reset();
     }
 
     /**
@@ -79,6 +108,7 @@ final class DescriptionUpdates {
      */
     synchronized boolean onFailure(NodeDescription sent, GatewayException failure, Duration maxBackoff) {
         if (isPending) {
+isThrottled |= Failures.hasCode(failure, Status.Code.RESOURCE_EXHAUSTED);
             notBefore = nanoTime.getAsLong() + backoff.next(failure, maxBackoff).toNanos();
         }
         boolean isDiscarded = Failures.refusesDescription(failure) && !sent.equals(accepted);

@@ -51,7 +51,14 @@ public final class LegacyLeaderReports implements ReplyObserver {
     private @Nullable Revision checkedAt;
 
     /** @param incarnation the session that has sent the report, or {@link #UNSENT} */
-    private record Claim(OptionalLong term, Revision revision, long incarnation) {}
+    private record Claim(OptionalLong term, Revision revision, long incarnation) {
+boolean isSupersededBy(LeaderState seen, int self) {
+if (seen.getTerm() < term.orElse(0)) {
+return incarnation != UNSENT; // After an accepted report, only an operator lowers the term (L1).
+}
+return seen.getTerm() > term.orElse(0) || (seen.hasLeaderId() && seen.getLeaderId() != self);
+}
+}
 
     public LegacyLeaderReports(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler) {
         this.calls = calls;
@@ -70,11 +77,18 @@ public final class LegacyLeaderReports implements ReplyObserver {
     /** Sends a report. If it has a term and is accepted, the node becomes a member of the epoch (B7). */
     public LeaderReport report(int leaderId, OptionalLong term) {
         synchronized (sending) {
+if (term.orElse(1) < 1) {
+throw new IllegalArgumentException("term: " + term.getAsLong() + " (expected: 1 or more)");
+}
             adoptGrant(); // This report supersedes a grant that no heartbeat has followed yet.
-            if (leaderId != nodeId) {
-                setClaim(null);
-            }
-            long incarnation = loop.incarnation();
+            // The election has happened even if this call fails, so the previous claim must not be repeated.
+setClaim(leaderId == nodeId ? new Claim(term, loop.current().revision(), UNSENT) : null);
+return send(leaderId, term);
+}
+}
+
+private LeaderReport send(int leaderId, OptionalLong term) {
+long incarnation = loop.incarnation();
             UpdateLeaderResponse reply = calls.call(
                     GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReports.request(leaderId, incarnation, term));
             LeaderReport report = Replies.leaderReport(reply);
@@ -85,8 +99,7 @@ public final class LegacyLeaderReports implements ReplyObserver {
                 loop.setMemberOfEpoch(reply.getEpoch());
             }
             return report;
-        }
-    }
+}
 
     @Override
     public synchronized void onReply(Revision revision, Message reply) {
@@ -119,10 +132,12 @@ public final class LegacyLeaderReports implements ReplyObserver {
             if (claim().isPresent()) {
                 GetLeaderRequest request =
                         Reads.notBefore(calls.position().get(), GetLeaderRequest.getDefaultInstance());
-                calls.call(GatewayServiceGrpc.getGetLeaderMethod(), request);
+                if (calls.call(GatewayServiceGrpc.getGetLeaderMethod(), request).getStateAgeMs() > 0) {
+return; // Stale state may hide another leader (R2).
+}
             }
             synchronized (sending) {
-                claim().filter(it -> it.incarnation() != loop.incarnation()).ifPresent(it -> report(nodeId, it.term()));
+                claim().filter(it -> it.incarnation() != loop.incarnation()).ifPresent(it -> send(nodeId, it.term()));
             }
         } catch (Throwable e) { // The application's interceptors can throw anything.
             if (!loop.state().isTerminal()) {
@@ -138,8 +153,7 @@ public final class LegacyLeaderReports implements ReplyObserver {
         }
         return !isSameEpoch(own.revision(), revision)
                 || leadersIn(reply)
-                        .anyMatch(seen -> seen.getTerm() != own.term().orElse(0)
-                                || (seen.hasLeaderId() && seen.getLeaderId() != nodeId));
+                        .anyMatch(seen -> own.isSupersededBy(seen, nodeId));
     }
 
     private static boolean isSameEpoch(Revision one, Revision other) {

@@ -279,6 +279,7 @@ public final class SessionLoop {
             registerAgain();
         } else {
             awaitsFirstHeartbeat = false;
+updates.onHeartbeat(Replies.revision(reply), latest.revision());
             if (updates.dueIn().filter(Duration::isZero).isPresent()) {
                 sendUpdate();
             }
@@ -304,16 +305,14 @@ public final class SessionLoop {
         if (latest == null || entry == null || entry.incarnation() != latest.incarnation()) {
             return;
         }
-        boolean isBehind = view.revision().branch() == latest.revision().branch()
-                && view.revision().number() < latest.revision().number();
-        if (!isBehind && updates.onListed(entry)) {
+        if (updates.onListed(entry, view.revision(), latest.revision())) {
             sendHeartbeatSoon();
         }
     }
 
     /** An update runs between two heartbeats, which detect an outage or the end of the session. */
     private void sendUpdate() {
-        // The gateway ignores a broken stream unless it carried the latest renewal, which an update is too.
+        // An update renews the lease, and the gateway ignores a broken stream unless it carried the latest renewal.
         isHeartbeatDue = true;
         try {
             Registration updated = sendRegistration(deadline(), updates.latest());
