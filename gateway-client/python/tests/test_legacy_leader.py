@@ -149,6 +149,7 @@ class LegacyLeaderTest(LeaderCase):
 class LegacyExpiryTest(LeaderCase):
     OPTIONS = SHORT_LEASES
 
+    @long_form
     def test_b3_l3_the_only_node_keeps_its_cluster_and_leads_again_after_its_lease_has_expired(self):
         self.register()
         self.link.cut()

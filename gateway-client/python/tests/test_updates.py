@@ -117,6 +117,7 @@ class UpdateTest(GatewayCase):
         start = member.wait_for_start(timeout=TIMEOUT)
         self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
 
+    @long_form
     @cases("invalid-details")
     def test_the_gateway_agrees_with_the_checks_of_the_client(self, field, value, outcome):
         client = self.resources.enter_context(self.client(1, self.shared().target))
