@@ -169,7 +169,7 @@ class RenewalTest(FakeEnrollmentCase):
             member = self.client().join("10.0.0.1", 5000)
             eventually(lambda: member._loop._failures >= 3, "three attempts to register")
         self.assertEqual(2, len(logs.output), "the renewal and the session each warn once")
-        self.assertRaisesRegex(TimeoutError, "clock_skew", member.wait_for_start, 0)
+        self.assertRaisesRegex(TimeoutError, "clock_skew", member.wait_for_start, timeout=0)
         self.server.respond = None
         eventually(lambda: member.state.value == "registered", "the registration")
 
