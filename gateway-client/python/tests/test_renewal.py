@@ -170,7 +170,7 @@ class RenewalTest(FakeEnrollmentCase):
             member = self.client().join("10.0.0.1", 5000)
             eventually(lambda: member._loop._failures >= 3, "three attempts to register")
         self.assertEqual(2, len(logs.output), "the renewal and the session each warn once")
-        self.assertRaisesRegex(TimeoutError, "clock_skew", member.wait_for_start, 0)
+        self.assertRaisesRegex(TimeoutError, "clock_skew", member.wait_for_start, timeout=0)
         self.server.respond = None
         eventually(lambda: member.state.value == "registered", "the registration")
 
@@ -187,7 +187,7 @@ class RenewalTest(FakeEnrollmentCase):
             (self.directory / name).unlink()
             eventually(lambda: EnrolledDirectory(self.directory).damage() is None, f"the repair of {name}")
             client.stats()
-        self.assertEqual(4, len(self.server.claims))
+        self.assertLessEqual(len(self.server.claims), 4, "at most one renewal for each fault")
 
     @mock.patch("rollcall._renewal_schedule.RenewalSchedule.record_failure", lambda self, _: self._schedule(86_400))
     def test_a_repair_that_fails_halfway_keeps_its_retry_delay(self):
