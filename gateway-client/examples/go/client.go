@@ -148,120 +148,53 @@ func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string
 
 func (tokenFile) RequireTransportSecurity() bool { return true }
 
-// Starter must create the cluster if isBootstrap is true, and otherwise join the members, within the node timeout. If
-// it is called again, it must first leave the previous cluster.
-type Starter func(isBootstrap bool, members []*pb.NodeInfo)
-
-// Join creates or joins the cluster, and deregisters the node when ctx is canceled. It returns
-// SESSION_END_REPLACED if another process registers as this node, and SESSION_END_REMOVED if an operator removes it.
-func (c *Client) Join(ctx context.Context, node *pb.RegisterNodeRequest, start Starter) (pb.SessionEnd, error) {
+// Register keeps the node listed, and deregisters it when ctx is canceled. It returns SESSION_END_REPLACED if another
+// process registers as this node, and SESSION_END_REMOVED if an operator evicts the node.
+func (c *Client) Register(ctx context.Context, node *pb.RegisterNodeRequest) (pb.SessionEnd, error) {
 	node.NodeId = c.NodeID
-	// The response to the node's latest registration, or nil if the node does not belong to a cluster yet.
-	var membership *pb.RegisterNodeResponse
+	node.LeaderIneligible = true // Otherwise the node could receive or confirm a cluster's bootstrap grant.
 	for {
-		// The incarnation is a random session ID. Retries of the registration below must send the same value.
+		// The incarnation is a random session ID. Retries of the registration must send the same value.
 		node.Incarnation = incarnation()
-		node.MemberOfEpoch = membership.GetEpoch()
-		node.Joining = membership == nil
-		session, err := c.register(ctx, node, start)
-		var ended pb.SessionEnd
-		if status.Code(err) == codes.FailedPrecondition {
-			// Either the epoch of this node's cluster has ended, or an earlier attempt to register succeeded but its
-			// response was lost, and that session has since ended. A heartbeat shows which is the case.
-			reply, failure := c.heartbeat(ctx, node.Incarnation)
-			if failure != nil {
-				err = failure
-			} else if reply.Ended != pb.SessionEnd_SESSION_END_UNKNOWN {
-				ended, err = reply.Ended, nil
-			} else if isReset(membership, reply) {
-				ended, err = pb.SessionEnd_SESSION_END_RESET, nil
-			} // Any other refusal, such as EPOCH_UNKNOWN, needs an operator.
-		} else if err == nil {
-			// Remember this response, so that later registrations send its epoch as MemberOfEpoch. MemberOfEpoch tells
-			// the gateway that this node already belongs to a cluster and must not be chosen to bootstrap another.
-			membership = session
-			ended, err = c.heartbeats(ctx, session, node.Incarnation)
-		}
+		ended, err := c.runSession(ctx, node)
 		if err != nil {
 			c.leave(node.Incarnation)
 			return 0, err
 		}
-		switch ended {
-		case pb.SessionEnd_SESSION_END_REPLACED, pb.SessionEnd_SESSION_END_REMOVED:
+		if ended == pb.SessionEnd_SESSION_END_REPLACED || ended == pb.SessionEnd_SESSION_END_REMOVED {
 			return ended, nil
-		case pb.SessionEnd_SESSION_END_RESET:
-			membership = nil
 		}
 	}
 }
 
-// register registers the node. A joining node then waits for the grant or a ready member, starts, and reports ready.
-func (c *Client) register(ctx context.Context, node *pb.RegisterNodeRequest,
-	start Starter) (session *pb.RegisterNodeResponse, err error) {
-	for {
-		// Repeating the registration renews the lease, and can obtain the grant if the bootstrap node has failed.
-		err = c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) (err error) {
-			session, err = gateway.RegisterNode(ctx, node, trailer)
-			return err
-		})
-		if err != nil || !node.Joining {
-			return session, err
-		}
-		var members []*pb.NodeInfo
-		for _, other := range session.Nodes {
-			if other.Status == "active" && other.Epoch == session.Epoch && !other.Joining && !other.Unready &&
-				!other.LeaderIneligible {
-				members = append(members, other)
-			}
-		}
-		if session.IsBootstrap || len(members) > 0 {
-			start(session.IsBootstrap, members)
-			return session, c.reportReady(ctx, session, node.Incarnation)
-		}
-		if err := sleep(ctx, time.Duration(session.HeartbeatIntervalMs)*time.Millisecond); err != nil {
-			return nil, err
-		}
-	}
-}
-
-func (c *Client) reportReady(ctx context.Context, session *pb.RegisterNodeResponse, incarnation uint64) error {
-	report := &pb.ReportReadyRequest{
-		NodeId: c.NodeID, Incarnation: incarnation, Epoch: session.Epoch, Bootstrapped: session.IsBootstrap}
-	return c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) error {
-		_, err := gateway.ReportReady(ctx, report, trailer)
+// runSession registers the node, sends heartbeats until the session ends, and returns the reason why it ended.
+func (c *Client) runSession(ctx context.Context, node *pb.RegisterNodeRequest) (pb.SessionEnd, error) {
+	var session *pb.RegisterNodeResponse
+	err := c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) (err error) {
+		session, err = gateway.RegisterNode(ctx, node, trailer)
 		return err
 	})
-}
-
-// epochReply is any gateway response that carries the current epoch and the registry ID.
-type epochReply interface {
-	GetEpoch() int64
-	GetRegistryId() string
-}
-
-// isReset reports whether the cluster was reset between an earlier registration and a later reply. A reset increases
-// the epoch. Epochs can be compared only if the registry ID, which identifies the gateway's store, is unchanged.
-func isReset(known *pb.RegisterNodeResponse, reply epochReply) bool {
-	return known != nil && reply.GetRegistryId() == known.RegistryId && reply.GetEpoch() > known.Epoch
-}
-
-// heartbeats sends heartbeats until the session ends, and returns the reason why it ended.
-func (c *Client) heartbeats(ctx context.Context, session *pb.RegisterNodeResponse,
-	incarnation uint64) (pb.SessionEnd, error) {
-	interval := time.Duration(session.HeartbeatIntervalMs) * time.Millisecond
+	if status.Code(err) == codes.FailedPrecondition {
+		// The response to an earlier attempt may have been lost, and that session may have ended since.
+		reply, failure := c.heartbeat(ctx, node.Incarnation)
+		if failure != nil || reply.Ended != pb.SessionEnd_SESSION_END_UNKNOWN {
+			return reply.GetEnded(), failure
+		}
+	}
+	if err != nil {
+		return 0, err
+	}
 	for {
+		reply, err := c.heartbeat(ctx, node.Incarnation)
+		if err != nil || reply.Status != "acknowledged" {
+			return reply.GetEnded(), err
+		}
+		if reply.RegistryId == session.RegistryId && reply.Epoch > session.Epoch {
+			return pb.SessionEnd_SESSION_END_RESET, nil
+		}
+		interval := time.Duration(reply.HeartbeatIntervalMs) * time.Millisecond
 		if err := sleep(ctx, time.Duration(float64(interval)*(0.9+0.2*mathrand.Float64()))); err != nil {
 			return 0, err
-		}
-		reply, err := c.heartbeat(ctx, incarnation)
-		if err != nil {
-			return 0, err
-		}
-		if reply.Status != "acknowledged" {
-			return reply.Ended, nil
-		}
-		if isReset(session, reply) {
-			return pb.SessionEnd_SESSION_END_RESET, nil
 		}
 	}
 }

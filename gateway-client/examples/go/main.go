@@ -1,4 +1,4 @@
-// This example joins a cluster, watches it for changes, and leaves on Ctrl-C.
+// This example registers a node, watches its namespace, and deregisters the node on Ctrl-C.
 package main
 
 import (
@@ -17,8 +17,8 @@ import (
 
 func main() {
 	if len(os.Args) != 4 {
-		log.Fatal("Usage: join GATEWAY CREDENTIALS ADDRESS\n" +
-			"Example: join localhost:8090 alpha/node-1 10.0.0.7:5000")
+		log.Fatal("Usage: register GATEWAY CREDENTIALS ADDRESS\n" +
+			"Example: register localhost:8090 alpha/node-1 10.0.0.7:5000")
 	}
 	host, port, err := net.SplitHostPort(os.Args[3])
 	if err != nil {
@@ -50,16 +50,10 @@ func main() {
 		}
 	}()
 
-	node := &pb.RegisterNodeRequest{IpAddress: host, Port: int32(portNumber), Capabilities: []string{"raft"}}
-	ended, err := client.Join(ctx, node, func(isBootstrap bool, members []*pb.NodeInfo) {
-		if isBootstrap {
-			fmt.Printf("node %d bootstraps the cluster\n", client.NodeID)
-		} else {
-			fmt.Printf("node %d joins %d other nodes\n", client.NodeID, len(members))
-		}
-	})
+	node := &pb.RegisterNodeRequest{IpAddress: host, Port: int32(portNumber), Capabilities: []string{"http"}}
+	ended, err := client.Register(ctx, node)
 	if err == nil {
-		log.Fatalf("node %d is no longer a member: %v", client.NodeID, ended)
+		log.Fatalf("node %d is no longer registered: %v", client.NodeID, ended)
 	}
 	if !errors.Is(err, context.Canceled) {
 		log.Fatal(err)

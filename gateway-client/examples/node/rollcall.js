@@ -89,85 +89,54 @@ export class GatewayClient {
   }
 
   /**
-   * Creates or joins the cluster, and deregisters the node when `signal` aborts. Returns SESSION_END_REPLACED if another
-   * process registers as this node, and SESSION_END_REMOVED if an operator removes the node.
+   * Keeps the node listed, and deregisters it when `signal` aborts. Returns SESSION_END_REPLACED if another process
+   * registers as this node, and SESSION_END_REMOVED if an operator evicts the node.
    *
    * @param node the node's ipAddress, port, capabilities and metadata
-   * @param onStart must create the cluster if isBootstrap is true, and otherwise join the listed nodes, within the node
-   *     timeout. If it is called again, it must first leave the previous cluster.
    */
-  async join(node, onStart, signal) {
-    const {nodeId} = this;
-    // The response to the node's latest registration. Epoch 0 means that the node does not belong to a cluster yet.
-    let member = {epoch: '0'};
+  async register(node, signal) {
     for (;;) {
-      // The incarnation is a random session ID. Retries of the registration below must send the same value.
+      // The incarnation is a random session ID. Retries of the registration must send the same value.
       const incarnation = String(randomBytes(8).readBigUInt64LE() || 1n);
-      const request = {...node, nodeId, incarnation, memberOfEpoch: member.epoch, joining: member.epoch === '0'};
-      let ended;
       try {
-        // Later registrations send this response's epoch as memberOfEpoch, which declares that the node already
-        // belongs to a cluster and must not be chosen to bootstrap another.
-        member = await this.#register(request, onStart, signal);
-        ended = await this.#heartbeats(member, incarnation, signal);
+        const ended = await this.#runSession(node, incarnation, signal);
+        if (ended === 'SESSION_END_REPLACED' || ended === 'SESSION_END_REMOVED') {
+          return ended;
+        }
       } catch (error) {
-        if (error.code !== FAILED_PRECONDITION) {
-          await this.#leave(incarnation);
-          throw error;
-        }
-        // Either the epoch of this node's cluster has ended, or an earlier attempt to register succeeded but its
-        // response was lost, and that session has since ended. A heartbeat shows which is the case.
-        const reply = await this.call('heartbeat', {nodeId, incarnation}, signal);
-        if (reply.ended !== 'SESSION_END_UNKNOWN') {
-          ended = reply.ended;
-        } else if (isReset(member, reply)) {
-          ended = 'SESSION_END_RESET';
-        } else {
-          throw error; // Any other refusal, such as EPOCH_UNKNOWN, needs an operator.
-        }
-      }
-      if (ended === 'SESSION_END_REPLACED' || ended === 'SESSION_END_REMOVED') {
-        return ended;
-      }
-      if (ended === 'SESSION_END_RESET') {
-        member = {epoch: '0'};
+        await this.#leave(incarnation);
+        throw error;
       }
     }
   }
 
-  /** Registers the node. A joining node then waits for the grant or a ready member, starts, and reports ready. */
-  async #register(request, onStart, signal) {
-    for (;;) {
-      // Repeating the registration renews the lease, and can obtain the grant if the bootstrap node has failed.
-      const session = await this.call('registerNode', request, signal);
-      if (!request.joining) {
-        return session;
+  /** Registers the node, sends heartbeats until the session ends, and returns the reason why it ended. */
+  async #runSession(node, incarnation, signal) {
+    const {nodeId} = this;
+    const heartbeat = () => this.call('heartbeat', {nodeId, incarnation}, signal);
+    let session;
+    try {
+      // Without leaderIneligible, the node could receive or confirm a cluster's bootstrap grant.
+      session = await this.call('registerNode', {...node, nodeId, incarnation, leaderIneligible: true}, signal);
+    } catch (error) {
+      if (error.code === FAILED_PRECONDITION) {
+        // The response to an earlier attempt may have been lost, and that session may have ended since.
+        const {ended} = await heartbeat();
+        if (ended !== 'SESSION_END_UNKNOWN') {
+          return ended;
+        }
       }
-      const {nodeId, epoch, isBootstrap} = session;
-      const nodes = session.nodes.filter(
-          (node) => node.status === 'active' && node.epoch === epoch && !node.joining && !node.unready &&
-              !node.leaderIneligible);
-      if (isBootstrap || nodes.length > 0) {
-        await onStart({isBootstrap, nodes});
-        const report = {nodeId, incarnation: request.incarnation, epoch, bootstrapped: isBootstrap};
-        await this.call('reportReady', report, signal);
-        return session;
-      }
-      await sleep(Number(session.heartbeatIntervalMs), undefined, {signal});
+      throw error;
     }
-  }
-
-  /** Sends heartbeats until the session ends, and returns the reason why it ended. */
-  async #heartbeats(session, incarnation, signal) {
     for (;;) {
-      await sleep(session.heartbeatIntervalMs * (0.9 + 0.2 * Math.random()), undefined, {signal});
-      const reply = await this.call('heartbeat', {nodeId: this.nodeId, incarnation}, signal);
+      const reply = await heartbeat();
       if (reply.status !== 'acknowledged') {
         return reply.ended;
       }
-      if (isReset(session, reply)) {
+      if (reply.registryId === session.registryId && BigInt(reply.epoch) > BigInt(session.epoch)) {
         return 'SESSION_END_RESET';
       }
+      await sleep(reply.heartbeatIntervalMs * (0.9 + 0.2 * Math.random()), undefined, {signal});
     }
   }
 
@@ -234,14 +203,6 @@ export class GatewayClient {
   close() {
     this.#service?.close();
   }
-}
-
-/**
- * Returns whether the cluster was reset between an earlier registration (`known`) and a later reply. A reset increases
- * the epoch. Epochs can be compared only if the registry ID, which identifies the gateway's store, is unchanged.
- */
-function isReset(known, reply) {
-  return reply.registryId === known.registryId && BigInt(reply.epoch) > BigInt(known.epoch);
 }
 
 /** Stores a live node, or deletes a failed one. The gateway still lists a node after its lease has expired. */

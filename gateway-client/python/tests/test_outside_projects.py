@@ -66,8 +66,8 @@ class OutsideProjectTest(GatewayCase):
         eventually(lambda: any(line.startswith("members:") for line in lines), "the member list")
         self.assertRegex(next(line for line in lines if line.startswith("members:")), r"members: \[?1?\]?;")
 
-    def assert_joins_watches_and_leaves(self, commands):
-        """Asserts that an example's node joins, sees membership changes, and leaves."""
+    def assert_registers_watches_and_leaves(self, commands):
+        """Asserts that an example's node registers, sees membership changes, and leaves."""
         gateway = self.shared()
         relay = self.relay(gateway)
         node, lines = self.start_example(commands, relay.target)
@@ -75,7 +75,6 @@ class OutsideProjectTest(GatewayCase):
         def await_line(expected):
             eventually(lambda: any(re.match(expected, line) for line in lines), f"{expected} in {lines}")
 
-        await_line("node 1 bootstraps the cluster")
         await_line(ONE_MEMBER)
         relay.cut()
         relay.restore()  # The node's session and watch must survive the lost connection.
@@ -84,24 +83,17 @@ class OutsideProjectTest(GatewayCase):
             await_line(TWO_MEMBERS)
         eventually(lambda: re.match(ONE_MEMBER, lines[-1]), "node 2 has left")
         with self.client(2, gateway.target).join("10.0.0.2", 5000) as member:
-            member.report_ready(member.wait_for_start())
+            start = member.wait_for_start(timeout=TIMEOUT)
+            self.assertTrue(start.is_bootstrap, "the example has not taken the grant")
+            member.report_ready(start)
             member.report_leader(2)
             await_line("members: .*; leader: 2")
         operator = self.operator(gateway)
-        self.assertEqual(1, operator.reset_bootstrap("test", force=True).epoch - other.registration.revision.epoch)
-        with operator.watch() as watch:
-            watch.wait_for(lambda view: view.is_bootstrapped, TIMEOUT)  # Otherwise the next node would bootstrap too.
+        operator.reset_bootstrap("test", epoch=1, force=True)
+        eventually(lambda: [each.epoch for each in operator.nodes()] == [2], "node 1 registers in the next epoch")
         node.send_signal(signal.SIGINT)
-        node.wait(TIMEOUT)
+        self.assertEqual(0, node.wait(TIMEOUT))
         self.assertEqual([], operator.nodes(), "the node deregistered instead of expiring")
-
-        operator.reset_bootstrap("test")
-        with self.client(2, gateway.target).join("10.0.0.2", 5000).start():
-            _, lines = self.start_example(commands, gateway.target)
-            await_line(TWO_MEMBERS)
-            self.assertEqual([], [line for line in lines if line.startswith("node 1")], "no member is ready yet")
-        await_line("node 1 joins")
-        eventually(lambda: not operator.nodes()[0].joining, "node 1 is ready")
 
     def test_python(self):
         """Runs the README's example. There is no build step, because scripts/test has installed the client."""
@@ -126,35 +118,37 @@ class OutsideProjectTest(GatewayCase):
     def test_node(self):
         build, run = code_blocks(CLIENT_GUIDE, "Node.js")
         self.run_in_project(build)
-        self.assert_joins_watches_and_leaves(run)
+        self.assert_registers_watches_and_leaves(run)
         self.assert_omits_failed_nodes(run)
 
     @needs_go
     def test_go(self):
         _, build, run = code_blocks(CLIENT_GUIDE, "Go")
         self.run_in_project(build)
-        self.assert_joins_watches_and_leaves(run)
+        self.assert_registers_watches_and_leaves(run)
         self.assert_omits_failed_nodes(run)
 
     @long_form
     @needs_node
     @needs_go
-    def test_node_and_go_register_as_new_nodes_if_their_epoch_ended_after_their_lease(self):
-        gateway = self.shared(SHORT_LEASES)
+    def test_node_and_go_register_again_after_an_expiry_and_stop_when_evicted_or_replaced(self):
+        gateway = self.start("--heartbeat-interval", "1s", "--node-timeout", "5s", "--bootstrap-policy", "when-empty")
         operator = self.operator(gateway)
+        with self.client(2, gateway.target).join("10.0.0.2", 5000) as member:
+            member.report_ready(member.wait_for_start())  # This leaves a confirmed epoch without members.
+        endings = (lambda: operator.remove(1), lambda: self.client(1, gateway.target).register("10.0.0.1", 1).close())
         for language in ("Node.js", "Go"):
             build, run = code_blocks(CLIENT_GUIDE, language)[-2:]
             self.run_in_project(build)
-            operator.reset_bootstrap("test", force=True)  # The previous example has confirmed its bootstrap.
-            node, _ = self.start_example(run, gateway.target)
-            eventually(lambda: any(n.id == 1 and not n.joining for n in operator.nodes()), "node 1 is ready")
-            node.send_signal(signal.SIGSTOP)
-            eventually(lambda: operator.stats().active_nodes + operator.stats().suspected_nodes == 0, "leases expire")
-            operator.reset_bootstrap("test", force=True)
-            node.send_signal(signal.SIGCONT)  # The gateway refuses the next registration with EPOCH_ENDED.
-            eventually(lambda: operator.stats().bootstrap_initiated, f"the {language} node gets the next grant")
-            node.send_signal(signal.SIGINT)
-            node.wait(TIMEOUT)
+            for end_session in endings:
+                node, _ = self.start_example(run, gateway.target)
+                eventually(lambda: [n.joining for n in operator.nodes()] == [False], f"the {language} node is listed")
+                node.send_signal(signal.SIGSTOP)
+                eventually(lambda: not operator.nodes(), "the lease expires")
+                node.send_signal(signal.SIGCONT)
+                eventually(operator.nodes, f"the {language} node is listed again")
+                end_session()
+                self.assertEqual((1, []), (node.wait(TIMEOUT), operator.nodes()))
 
     @long_form
     @needs_node
