@@ -224,6 +224,75 @@ class OutageTest(AgentCase):
         self.enter(first)
         self.assertGreater(joining[0].result(TIMEOUT).number, self.number)
 
+    def silence(self, agent, relay):
+        """Cuts the agent off from the gateway and from its peers, and returns a function that ends the fault."""
+        answer, agent._responder.answer = agent._responder.answer, b""
+        relay.cut()
+
+        def restore():
+            agent._responder.answer = answer
+            relay.restore()
+
+        return restore
+
+    def test_silent_member_ends_the_round_only_when_a_replacement_arrives(self):
+        relay = self.relay(self.gateway)
+        first, second = self.agent(0), self.agent(1, target=relay.target)
+        (number,) = {future.result(TIMEOUT).number for future in self.enter(first, second)}
+        self.silence(second, relay)
+        message = "Node 0 keeps its workers until nodes [1] return or are replaced"
+        eventually(lambda: first.restart_reasons() or message in self.messages, message)
+        self.assertEqual(0, first.restart_reasons())
+
+        joining = self.enter(self.agent(2))
+        eventually(lambda: first.restart_reasons() == 1, "rank 0 notices the replacement")
+        self.enter(first)
+        self.assertGreater(joining[0].result(TIMEOUT).number, number)
+
+    @long_form
+    def test_expiry_restarts_the_workers_only_if_a_new_round_can_form(self):
+        cases = [
+            # --nnodes, members, silent members, the job of a waiting agent, whether the workers restart
+            ((2, 2), 2, [0], None, False),
+            ((2, 2), 2, [1], None, False),
+            ((2, 2), 2, [1], "other", False),
+            ((2, 2), 2, [0], "job", True),
+            ((2, 3), 2, [1], None, False),
+            ((1, 2), 2, [0], None, True),
+            ((2, 3), 3, [2], None, True),
+            ((2, 3), 3, [0, 2], None, False),
+            ((2, 3), 3, [0, 2], "job", True),
+            ((3, 3), 3, [1, 2], "job", False),
+        ]
+        self.gateway = self.start("--heartbeat-interval", "500ms", "--node-timeout", "5s")
+        for case in cases:
+            with self.subTest(case), contextlib.ExitStack() as running:
+                self.check_expiry(running, *case)
+
+    def check_expiry(self, running, nnodes, size, silent, waiting_job, restarts):
+        last_call = math.inf if size == nnodes[1] else 0
+        job = replace(JOB, min_agents=nnodes[0], max_agents=nnodes[1], last_call_timeout=last_call)
+        relays = [self.relay(self.gateway) for _ in range(size)]
+        agents = [running.enter_context(contextlib.closing(self.agent(i, job, relays[i].target))) for i in range(size)]
+        (formed,) = {future.result(TIMEOUT) for future in self.enter(*agents)}
+        if waiting_job:
+            waiting = running.enter_context(contextlib.closing(self.agent(3, replace(job, id=waiting_job))))
+            self.enter(waiting)
+        survivor = next(agent for agent in agents if agent.node_id not in silent)
+        with contextlib.ExitStack() as faults:
+            for i in silent:
+                faults.callback(self.silence(agents[i], relays[i]))
+            eventually(lambda: survivor.restart_reasons() or len(survivor._prober._result[1]) == len(silent), "probes")
+            self.assertEqual(restarts, survivor.restart_reasons() > 0)
+            if waiting_job:
+                eventually(lambda: waiting._prober._result[1], "the waiting agent has probed in advance")
+
+        def is_restored():
+            self.assertTrue(restarts or not any(agent.restart_reasons() for agent in agents))
+            return survivor._view.leader_id == 0 and set(formed.members) <= set(survivor._view.nodes)
+
+        eventually(is_restored, "the members and the leader are back")
+
     @long_form
     def test_round_outlasts_the_retention_of_failed_nodes_and_its_members_keep_their_ranks(self):
         for policy in ("once", "when-empty"):
@@ -288,6 +357,12 @@ class PresenceTest(unittest.TestCase):
             self.assertEqual([1], prober.remaining([self.peer]))
             timeout.return_value = 0
             eventually(lambda: not prober.remaining([self.peer]), "the peer is known to have left")
+
+    def test_return_of_one_peer_requires_a_new_probe_of_the_others(self):
+        with self.fast_prober(lambda: 0) as prober:
+            eventually(lambda: not prober.remaining([self.peer, self.peer._replace(node_id=2)]), "both peers have left")
+            self.responder.answer = answer_of(1, 7)
+            self.assertEqual([1], prober.remaining([self.peer]))
 
     def test_lack_of_sockets_proves_nothing_and_probes_continue(self):
         with self.fast_prober(lambda: 0) as prober:

@@ -11,7 +11,7 @@ import socket
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import Callable, Dict, FrozenSet, Iterable, List, NamedTuple
+from typing import Callable, Dict, FrozenSet, Iterable, List, NamedTuple, Tuple
 
 from ._epoch_requester import LOCAL_ERRORS
 
@@ -88,7 +88,8 @@ class Prober:
         self._answered_at: Dict[Peer, float] = {}
         self._reaches_gateway = reaches_gateway
         self._peers: FrozenSet[Peer] = frozenset()
-        self._gone: FrozenSet[Peer] = frozenset()
+        # The peers of the latest probe, and those among them that have left.
+        self._result: Tuple[FrozenSet[Peer], FrozenSet[Peer]] = (frozenset(), frozenset())
         self._is_closed = False
         self._wake = threading.Event()
         self._thread = threading.Thread(target=self._run, name="rollcall-prober", daemon=True)
@@ -99,7 +100,10 @@ class Prober:
         previous, self._peers = self._peers, frozenset(peers)
         if self._peers != previous:
             self._wake.set()
-        return sorted(peer.node_id for peer in self._peers - self._gone)
+        probed, gone = self._result
+        if not probed <= self._peers:
+            gone = frozenset()  # A peer has returned since that probe began, so the others may be reachable too.
+        return sorted(peer.node_id for peer in self._peers - gone)
 
     def close(self) -> None:
         self._is_closed = True
@@ -108,13 +112,15 @@ class Prober:
 
     def _run(self) -> None:
         while not self._is_closed:
+            peers = self._peers
             try:
-                silent = self._silent(self._peers)
+                silent = self._silent(peers)
                 # This agent may have lost its own network, so silence must continue after the gateway has responded.
-                self._gone = self._silent(silent) if silent and self._reaches_gateway() else frozenset()
+                gone = self._silent(silent) if silent and self._reaches_gateway() else frozenset()
             except (OSError, RuntimeError) as e:  # The process lacks sockets or threads.
-                self._gone = frozenset()
+                gone = frozenset()
                 _log.warning("Could not probe the other agents; retrying: %s", e)
+            self._result = (peers, gone)
             self._wake.wait(_PROBE_INTERVAL)
             self._wake.clear()
 

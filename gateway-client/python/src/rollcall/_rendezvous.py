@@ -108,6 +108,7 @@ class Rendezvous:
         self._round: Optional[Round] = None
         self._peers: Dict[int, Peer] = {}  # The members of the round. The view drops them during a long outage.
         self._prober = Prober(self._reaches_gateway, lambda: self._session.registration.node_timeout)
+        self._silent_members: List[int] = []
         self._last_leader: Optional[pb.GetLeaderResponse] = None
         self._since = 0.0
         self._last_round = 0
@@ -144,6 +145,9 @@ class Rendezvous:
     def restart_reasons(self) -> int:
         """Returns the number of agents that have left the current round or could enlarge it. Never blocks.
 
+        A member that has expired and is silent may return, and its workers with it. So it counts only if enough agents
+        are available for a new round.
+
         Raises ClosedError if the session has ended, because the agent then no longer holds the round.
         """
         self._require_session()
@@ -157,10 +161,23 @@ class Rendezvous:
         absent = absent_members(view, current)
         unlisted = [peer for member in absent if member not in view.nodes and (peer := self._peers.get(member))]
         cut_off = self._prober.remaining(unlisted)
-        if absent or any(view.nodes[member].status != "active" for member in current.members):
+        active = [
+            member for member in current.members if member in view.nodes and view.nodes[member].status == "active"
+        ]
+        waiting = queue(view, self._job.id)
+        if len(absent) == len(unlisted) and len(active) + len(waiting) < self._job.min_agents:
+            self._warn_of_silence([member for member in absent if member not in cut_off])
+            return 0
+        self._silent_members = []
+        if absent or len(active) < len(current.members):
             # A member that has lost the gateway could not enter the next round, so new agents must wait for it.
             return len(absent) - len(cut_off)
-        return min(self._job.max_agents - len(current.members), len(queue(view, self._job.id)))
+        return min(self._job.max_agents - len(current.members), len(waiting))
+
+    def _warn_of_silence(self, members: List[int]) -> None:
+        if members and members != self._silent_members:
+            _log.warning("Node %s keeps its workers until nodes %s return or are replaced", self.node_id, members)
+        self._silent_members = members
 
     def close(self, is_job_finished: bool = False) -> None:
         """Deregisters the agent, whose workers must have stopped. A finished job is announced to the other agents."""
@@ -249,7 +266,8 @@ class Rendezvous:
         has_minimum = len(waiting) >= job.min_agents
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
-        cut_off = self._prober.remaining([] if blocking else expired_holders(view) + self._unlisted_rank_0(view))
+        # Probes of a dead host take seconds, so they continue while the other members leave the round.
+        cut_off = self._prober.remaining(expired_holders(view) + ([] if blocking else self._unlisted_rank_0(view)))
         if blocking:
             self._extend_deadline()
             return _Pending(f"nodes {blocking} to leave round {view.term}")
