@@ -38,7 +38,7 @@ class OutsideProjectTest(GatewayCase):
         (self.directory / "gateway").symlink_to(self.files.certs / "gateway")
         (self.directory / "alpha").symlink_to(self.files.certs / self.namespace)
         # Node 3 stops sending heartbeats now, so that its lease expires while the example is built and first run.
-        self.client(3, self.shared(SHORT_LEASES).target).register("10.0.0.3", 5000).close(remove=False)
+        self.client(3, self.shared(SHORT_LEASES).target).register("10.0.0.3", 5000)._abandon()
 
     def run_in_project(self, commands):
         subprocess.run(["bash", "-euc", commands], cwd=self.directory, check=True, stdout=subprocess.DEVNULL)
@@ -105,14 +105,40 @@ class OutsideProjectTest(GatewayCase):
         second, others = self.start_example(f"{sys.executable} join.py localhost:8090 alpha/node-2", gateway.target)
         eventually(lambda: others == ["joining ['10.0.0.7:5000']\n", "serving in epoch 1\n"], "the second node serves")
         operator = self.operator(gateway)
-        operator.reset_bootstrap("test", force=True)
+        operator.reset_bootstrap("test", epoch=operator.stats().revision.epoch, force=True)
         self.assertEqual([0, 0, []], [first.wait(TIMEOUT), second.wait(TIMEOUT), operator.nodes()])
 
     def test_python_example_of_the_main_readme(self):
         (self.directory / "join.py").write_text(code_blocks(ROOT / "README.md", "Form a cluster")[-1])
         command = f"{sys.executable} -u join.py localhost:8090 alpha/node-1"
-        _, lines = self.start_example(command, self.shared().target)
+        node, lines = self.start_example(command, self.shared().target)
         eventually(lambda: lines == ["bootstrap the cluster\n"], "the node bootstraps")
+        nodes = self.operator(self.shared()).nodes
+        eventually(lambda: not nodes()[0].joining, "the node is ready")
+        node.terminate()
+        self.assertEqual((0, []), (node.wait(TIMEOUT), nodes()), "the node deregistered")
+
+    def test_python_example_that_follows_the_leader(self):
+        (program,) = code_blocks(CLIENTS / "python" / "README.md", "Follow the leader")
+        self.assertEqual((CLIENTS / "examples" / "follow_leader.py").read_text(), program)
+        command = f"{sys.executable} gateway-client/examples/follow_leader.py localhost:8090 alpha/node-"
+        operator = self.operator(self.shared())
+        leader, _ = self.start_example(command + "2", self.shared().target)
+        eventually(lambda: operator.leader().leader, "node 2 leads")
+        _, lines = self.start_example(command + "1", self.shared().target)
+        greeting = f"leader 2 at {operator.leader().leader.address}: hello, node 1\n"
+        eventually(lambda: greeting in lines, "the node with the lower id calls the leader")
+        leader.terminate()
+        self.assertEqual(0, leader.wait(TIMEOUT))
+        eventually(lambda: lines[-1] == "leader: None\n", "the leader has left, and has no successor")
+
+    @long_form
+    def test_python_example_for_asyncio(self):
+        (self.directory / "peers.py").write_text(*code_blocks(CLIENTS / "python" / "README.md", "Use asyncio"))
+        _, lines = self.start_example(f"{sys.executable} peers.py localhost:8090 alpha/node-1", self.shared().target)
+        with self.client(2, self.shared().target).register("10.0.0.2", 5000):
+            eventually(lambda: "nodes: [1, 2]\n" in lines, "both nodes")
+        eventually(lambda: lines[-1] == "nodes: [1]\n", "node 2 has left")
 
     @needs_node
     def test_node(self):
@@ -136,7 +162,7 @@ class OutsideProjectTest(GatewayCase):
         operator = self.operator(gateway)
         with self.client(2, gateway.target).join("10.0.0.2", 5000) as member:
             member.report_ready(member.wait_for_start())  # This leaves a confirmed epoch without members.
-        endings = (lambda: operator.remove(1), lambda: self.client(1, gateway.target).register("10.0.0.1", 1).close())
+        endings = (lambda: operator.evict(1), lambda: self.client(1, gateway.target).register("10.0.0.1", 1).close())
         for language in ("Node.js", "Go"):
             build, run = code_blocks(CLIENT_GUIDE, language)[-2:]
             self.run_in_project(build)

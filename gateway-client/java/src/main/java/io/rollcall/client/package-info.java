@@ -35,20 +35,12 @@
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder().build();
- * client.join(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {
+ * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {
  *     public void replaced() {
  *         System.exit(1);
  *     }
  * });
- * ClusterWatch watch = client.watch(new WatchListener() {
- *     public void nodeJoined(Node node) {
- *         System.out.println(node.host() + ":" + node.port() + " joined");
- *     }
- *
- *     public void nodeLeft(Node node) {
- *         System.out.println("node " + node.id() + " left");
- *     }
- * });
+ * member.watch(view -> System.out.println(view.readyMembers().stream().map(Node::address).toList()));
  * }</pre>
  *
  * <p><b>4. Survive an outage.</b> While no gateway is reachable, the cluster keeps running with its last known state.
@@ -59,24 +51,8 @@
  * <p><b>5. Leave.</b> Closing the client deregisters the node. In your tests, use
  * {@code FakeGateway}, from {@code rollcall-client-testing}, instead of a real gateway.
  *
- * <p><b>Compatibility.</b> The public types of this package are the API, except where their Javadoc states "Not API".
+ * <p><b>Compatibility.</b> The public types of this package are the API. The {@code internal} packages are not.
  * A later release may add components to the records that the client returns, so their constructors are not API.
- *
- * <p>The internal structure, in which each arrow points from a class to a class that it uses:
- *
- * <pre>
- *   GatewayClient → NodeSession → SessionLoop   sends heartbeats and registers again, on SharedThreads
- *   GatewayClient → ClusterMember → SessionLoop
- *   ClusterMember → StartFinder                 decides whether the node bootstraps, joins or waits
- *   ClusterMember → MemberReports               sends the ready report and the leader report
- *   GatewayClient, SessionLoop → RetryingCalls  applies deadlines and retries at other addresses
- *   RetryingCalls → ChannelPool                 selects the gateway address
- *   ChannelPool → ServerChannel                 holds the connection to one address
- *   ServerChannel → Dialer                      sets up TLS from the PEM files, and supplies the BearerToken
- *   EnrolledDialer → Renewer → Enrollment       decides when to renew; enrolls and renews a directory
- *   Enrollment → EnrollmentPort → HttpsCall     sends the request, and explains its failure
- *   Enrollment → EnrollmentWriter               replaces the files atomically
- * </pre>
  */
 @NullMarked
 package io.rollcall.client;

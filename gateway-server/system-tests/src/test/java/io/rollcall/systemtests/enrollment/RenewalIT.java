@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import io.rollcall.client.Enrollment;
-import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.IssuanceRules;
@@ -52,23 +53,33 @@ class RenewalIT {
 
     /** Prints the same lines as a {@link RecordingNode} records. */
     private static final String PYTHON_NODE = """
-            import sys
+            import logging, sys
             from rollcall import GatewayClient, SessionListener, enroll
 
             class Listener(SessionListener):
                 def registered(self, registration):
                     print("event registered", flush=True)
 
-                def connection_lost(self, cause):
+                def outage(self, cause):
                     print("outage", cause, flush=True)
 
+            def report_resync(record):
+                if "new snapshot" in record.getMessage():
+                    print("event snapshot", flush=True)
+                return True
+
+            logging.getLogger("rollcall").setLevel(logging.INFO)
+            logging.getLogger("rollcall").addFilter(report_resync)
             with GatewayClient(credentials=enroll(sys.argv[1], sys.argv[2])) as client:
                 client.register("10.0.0.3", 5000, listener=Listener())
-                for change in client.watch():
-                    if change.kind == "snapshot":
-                        print("event snapshot", flush=True)
-                    elif change.kind == "leader":
-                        print("event term", change.view.term, flush=True)
+                term = 0
+                watch = client.watch()
+                watch.wait_for_view(bool)
+                print("event snapshot", flush=True)
+                for view in watch:
+                    # After a reconnection, one view can cover several terms.
+                    for term in range(term + 1, view.term + 1):
+                        print("event term", term, flush=True)
             """;
 
     private static final String PYTHON_ENROLLMENT = "import sys, rollcall; rollcall.enroll(*sys.argv[1:])";
@@ -108,8 +119,7 @@ class RenewalIT {
         assertThat(startPython(interpreter, PYTHON_ENROLLMENT, offlineToken, "offline-python")
                         .exitCode())
                 .isZero();
-        RecordingNode java = open(new RecordingNode(
-                GatewayClient.builder().enroll(token(1), dir.resolve("java")).build()));
+        RecordingNode java = open(new RecordingNode(GatewayClient.builder().enroll(token(1), dir.resolve("java"))));
         ChildProcess keep = open(ChildProcess.java(
                 List.of(),
                 Checkout.classPath("gateway-client/cli", "rollcall-cli"),
@@ -224,15 +234,14 @@ class RenewalIT {
     }
 
     /** Links to the four files from another directory, which the client does not recognize as enrolled. */
-    private GatewayClient clientThatNeverRenews(String name) throws Exception {
+    private GatewayClientBuilder clientThatNeverRenews(String name) throws Exception {
         Path links = Files.createDirectory(dir.resolve("links"));
         for (String file : List.of("cert.pem", "key.pem", "token.jwt", "ca.pem")) {
             Files.createSymbolicLink(links.resolve(file), dir.resolve(name).resolve(file));
         }
         return GatewayClient.builder()
                 .targets(enrollment(name).state().orElseThrow().targets())
-                .credentials(NodeCredentials.fromDirectory(links))
-                .build();
+                .credentials(NodeCredentials.fromDirectory(links));
     }
 
     private String issuerOf(String name) throws Exception {
