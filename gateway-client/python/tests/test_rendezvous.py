@@ -224,6 +224,21 @@ class OutageTest(AgentCase):
         self.enter(first)
         self.assertGreater(joining[0].result(TIMEOUT).number, self.number)
 
+    @long_form
+    def test_rank_0_retries_its_leader_report_after_an_expiry(self):
+        first, _ = self.cut_off_round()
+        report = first._session.report_leader
+        failures = [rollcall.GatewayError("the connection was lost", code="UNAVAILABLE")] * 3
+
+        def unreliable_report(*arguments):
+            if failures:
+                raise failures.pop()
+            return report(*arguments)
+
+        with mock.patch.object(first._session, "report_leader", unreliable_report):
+            self.relays[2].restore()
+            self.watch.wait_for_view(lambda view: view.leader_id == 2, timeout=TIMEOUT)
+
     def silence(self, agent, relay):
         """Cuts the agent off from the gateway and from its peers, and returns a function that ends the fault."""
         answer, agent._responder.answer = agent._responder.answer, b""

@@ -205,7 +205,9 @@ class Rendezvous:
         for view in self._watch:
             self._view = view
             self._changed.set()
-            self._restore_leader(view)
+            while not self._restore_leader(self._view) and not self._session.state.is_terminal:
+                time.sleep(_RETRY_DELAY)
+                self._view = self._watch.view or view
 
     def _inspect_node(self, before: Optional[Node], after: Optional[Node]) -> None:
         # A finished agent deregisters immediately, so every change must be inspected, not only the latest view.
@@ -215,8 +217,11 @@ class Rendezvous:
         if after is None and before is not None and before.is_live:
             self._peers.pop(before.id, None)  # The node was removed while it had a lease, so it has left.
 
-    def _restore_leader(self, view: ClusterView) -> None:
-        """The gateway clears the leader when its lease expires (L3), although the round may continue."""
+    def _restore_leader(self, view: ClusterView) -> bool:
+        """The gateway clears the leader when its lease expires (L3), although the round may continue.
+
+        Returns False if the report must be retried.
+        """
         current = self._round
         is_rank_0 = current is not None and (current.number, current.members[0]) == (view.term, self.node_id)
         if is_rank_0 and view.leader_id is None and self.node_id in view.nodes:
@@ -224,6 +229,8 @@ class Rendezvous:
                 self._session.report_leader(self.node_id, view.term)
             except GatewayError as e:
                 _log.warning("Node %s could not report that it still leads round %s: %s", self.node_id, view.term, e)
+                return not e.is_transient
+        return True
 
     def _reaches_gateway(self) -> bool:
         try:
