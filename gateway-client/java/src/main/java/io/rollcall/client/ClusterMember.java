@@ -116,7 +116,7 @@ public final class ClusterMember implements AutoCloseable {
             onChange(view());
             if (state().isTerminal()) {
                 ended.countDown();
-watchLoop.close();
+                watchLoop.close();
             }
         });
     }

@@ -127,7 +127,7 @@ class ClusterWatchTest {
         "shared, close watch, the watch is closed",
         "member, close client, CLOSED",
         "shared, evict, the watch is closed",
-"member, evict, EVICTED"
+        "member, evict, EVICTED"
     })
     void awaitView_thatCanNoLongerSucceed_fails(String source, String event, String message) throws Exception {
         ClusterMember member = client.join(NODE);

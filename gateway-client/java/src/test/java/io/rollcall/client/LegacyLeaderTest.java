@@ -1,17 +1,17 @@
 package io.rollcall.client;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.client.testing.FakeGateway;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the session of a {@link GatewayDiscovery} node repeats its report that it is the leader. */
@@ -125,32 +125,34 @@ class LegacyLeaderTest {
         assertNoReportAfterBothExpire();
     }
 
-@ParameterizedTest
-@CsvSource({"0, true, 7", "0, false, 8", "2, false, 7"})
-void aNodeThatIsElectedDuringAnOutage_reportsLater_unlessTheRecordedLeaderMayBeNewer(long term, boolean hasRivalExpired, int leader) {
-joinRival();
-session.reportLeader(8, NO_TERM);
-gateway.fail();
-assertThatThrownBy(() -> session.reportLeader(7, term == 0 ? NO_TERM : OptionalLong.of(term))).isInstanceOf(GatewayException.class);
-if (hasRivalExpired) {
-gateway.expire(8);
-}
-gateway.recover();
+    @ParameterizedTest
+    @CsvSource({"0, true, 7", "0, false, 8", "2, false, 7"})
+    void aNodeThatIsElectedDuringAnOutage_reportsLater_unlessTheRecordedLeaderMayBeNewer(
+            long term, boolean hasRivalExpired, int leader) {
+        joinRival();
+        session.reportLeader(8, NO_TERM);
+        gateway.fail();
+        assertThatThrownBy(() -> session.reportLeader(7, term == 0 ? NO_TERM : OptionalLong.of(term)))
+                .isInstanceOf(GatewayException.class);
+        if (hasRivalExpired) {
+            gateway.expire(8);
+        }
+        gateway.recover();
 
-run();
+        run();
 
-assertThat(other.stats().leaderId()).hasValue(leader);
-}
+        assertThat(other.stats().leaderId()).hasValue(leader);
+    }
 
-@Test
-void r2_aReport_isNotRepeatedWhileTheStateIsStale() {
-gateway.stateAge(Duration.ofMinutes(1));
-assertNoReportAfterBothExpire();
+    @Test
+    void r2_aReport_isNotRepeatedWhileTheStateIsStale() {
+        gateway.stateAge(Duration.ofMinutes(1));
+        assertNoReportAfterBothExpire();
 
-gateway.stateAge(Duration.ZERO);
-run();
-assertThat(other.stats().leaderId()).hasValue(7);
-}
+        gateway.stateAge(Duration.ZERO);
+        run();
+        assertThat(other.stats().leaderId()).hasValue(7);
+    }
 
     private void assertNoReportAfterBothExpire() {
         IntStream.of(7, 8).filter(gateway::isRegistered).forEach(gateway::expire);

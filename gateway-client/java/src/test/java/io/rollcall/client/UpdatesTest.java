@@ -113,37 +113,37 @@ class UpdatesTest {
         assertThat(listener.callbacks).containsExactly("registered");
     }
 
-@Test
-void updatesThatHaveReachedTheRateLimit_leaveRoomForReports_untilTheyPause() {
-updateWith(() -> gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED"));
-runFor(Duration.ofSeconds(1));
+    @Test
+    void updatesThatHaveReachedTheRateLimit_leaveRoomForReports_untilTheyPause() {
+        updateWith(() -> gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED"));
+        runFor(Duration.ofSeconds(1));
 
-session.update(step(2));
-runFor(Duration.ofMillis(1999));
-assertThat(listedStep()).isEqualTo(1);
+        session.update(step(2));
+        runFor(Duration.ofMillis(1999));
+        assertThat(listedStep()).isEqualTo(1);
 
-runFor(Duration.ofMinutes(1));
-for (int number = 3; number <= 4; number++) {
-session.update(step(number));
-runFor(Duration.ZERO);
-assertThat(listedStep()).isEqualTo(number);
-}
-}
+        runFor(Duration.ofMinutes(1));
+        for (int number = 3; number <= 4; number++) {
+            session.update(step(number));
+            runFor(Duration.ZERO);
+            assertThat(listedStep()).isEqualTo(number);
+        }
+    }
 
-@Test
-void afterARestore_onlyANodeThatHasBeenUpdated_sendsItsDescriptionAgain() {
-gateway.saveSnapshot();
-gateway.restoreSnapshot();
-runFor(Duration.ofMinutes(1));
-assertThat(gateway.incarnations(7)).hasSize(1);
-updateWith(() -> {});
+    @Test
+    void afterARestore_onlyANodeThatHasBeenUpdated_sendsItsDescriptionAgain() {
+        gateway.saveSnapshot();
+        gateway.restoreSnapshot();
+        runFor(Duration.ofMinutes(1));
+        assertThat(gateway.incarnations(7)).hasSize(1);
+        updateWith(() -> {});
 
-gateway.restoreSnapshot();
-runFor(Duration.ofMinutes(1));
+        gateway.restoreSnapshot();
+        runFor(Duration.ofMinutes(1));
 
-assertThat(listedStep()).isEqualTo(1);
-assertThat(gateway.incarnations(7)).hasSize(3);
-}
+        assertThat(listedStep()).isEqualTo(1);
+        assertThat(gateway.incarnations(7)).hasSize(3);
+    }
 
     @Test
     void anUpdateBeyondTheQuota_isReported_andNotPublishedByALaterExpiry() {

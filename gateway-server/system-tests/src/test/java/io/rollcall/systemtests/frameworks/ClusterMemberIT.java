@@ -99,7 +99,7 @@ class ClusterMemberIT {
         assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 1)))
                 .hasMessageContaining("expected: 0 to " + highest);
         new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest)).close();
-        client(namespace.operatorDirectory()).resetBootstrap("test", true, 1);
+        client(namespace.operatorDirectory()).resetBootstrap("test", true, 1L << 52);
 
         assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 2)))
                 .hasMessageContaining("member_of_epoch: " + (highest + 2));

@@ -1,10 +1,10 @@
 package io.rollcall.client.internal.session;
 
-import io.rollcall.client.Revision;
 import io.grpc.Status;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.Revision;
 import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.connection.Failures;
 import java.time.Duration;
@@ -51,30 +51,30 @@ final class DescriptionUpdates {
     /** Returns whether an update has become pending. */
     synchronized boolean set(NodeDescription description) {
         if (!isPending && nanoTime.getAsLong() - notBefore > 0) {
-isThrottled = false;
-}
-hasChanged |= !description.equals(latest);
-latest = description;
-return !description.equals(accepted) && markPending();
-}
+            isThrottled = false;
+        }
+        hasChanged |= !description.equals(latest);
+        latest = description;
+        return !description.equals(accepted) && markPending();
+    }
 
-/** Makes an update pending if a heartbeat's revision does not prove that the gateway still has the last one. */
-synchronized void onHeartbeat(Revision current, Revision acceptedAt) {
-if (hasChanged && (!isSameHistory(current, acceptedAt) || current.number() < acceptedAt.number())) {
-isPending = true;
-isThrottled = true; // Gateways that disagree must not cause a busy loop.
-}
-}
+    /** Makes an update pending if a heartbeat's revision does not prove that the gateway still has the last one. */
+    synchronized void onHeartbeat(Revision current, Revision acceptedAt) {
+        if (hasChanged && (!isSameHistory(current, acceptedAt) || current.number() < acceptedAt.number())) {
+            isPending = true;
+            isThrottled = true; // Gateways that disagree must not cause a busy loop.
+        }
+    }
 
-private static boolean isSameHistory(Revision one, Revision other) {
-return one.registryId().equals(other.registryId()) && one.branch() == other.branch();
-}
+    private static boolean isSameHistory(Revision one, Revision other) {
+        return one.registryId().equals(other.registryId()) && one.branch() == other.branch();
+    }
 
     /** Compares the gateway's entry with what it has accepted. Returns whether an update has become pending. */
     synchronized boolean onListed(Node entry, Revision listedAt, Revision acceptedAt) {
-if (isSameHistory(listedAt, acceptedAt) && listedAt.number() < acceptedAt.number()) {
-return false; // The watch has not received the update yet.
-}
+        if (isSameHistory(listedAt, acceptedAt) && listedAt.number() < acceptedAt.number()) {
+            return false; // The watch has not received the update yet.
+        }
         boolean isCurrent = entry.host().equals(accepted.host())
                 && entry.port() == accepted.port()
                 && Set.copyOf(entry.capabilities()).equals(Set.copyOf(accepted.capabilities()))
@@ -99,7 +99,7 @@ return false; // The watch has not received the update yet.
         accepted = sent;
         isPending = !latest.equals(sent);
         notBefore = nanoTime.getAsLong() + (isThrottled ? THROTTLED_INTERVAL.toNanos() : 0);
-backoff.reset();
+        backoff.reset();
     }
 
     /**
@@ -108,7 +108,7 @@ backoff.reset();
      */
     synchronized boolean onFailure(NodeDescription sent, GatewayException failure, Duration maxBackoff) {
         if (isPending) {
-isThrottled |= Failures.hasCode(failure, Status.Code.RESOURCE_EXHAUSTED);
+            isThrottled |= Failures.hasCode(failure, Status.Code.RESOURCE_EXHAUSTED);
             notBefore = nanoTime.getAsLong() + backoff.next(failure, maxBackoff).toNanos();
         }
         boolean isDiscarded = Failures.refusesDescription(failure) && !sent.equals(accepted);

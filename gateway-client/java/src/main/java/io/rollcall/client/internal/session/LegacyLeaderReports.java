@@ -52,13 +52,13 @@ public final class LegacyLeaderReports implements ReplyObserver {
 
     /** @param incarnation the session that has sent the report, or {@link #UNSENT} */
     private record Claim(OptionalLong term, Revision revision, long incarnation) {
-boolean isSupersededBy(LeaderState seen, int self) {
-if (seen.getTerm() < term.orElse(0)) {
-return incarnation != UNSENT; // After an accepted report, only an operator lowers the term (L1).
-}
-return seen.getTerm() > term.orElse(0) || (seen.hasLeaderId() && seen.getLeaderId() != self);
-}
-}
+        boolean isSupersededBy(LeaderState seen, int self) {
+            if (seen.getTerm() < term.orElse(0)) {
+                return incarnation != UNSENT; // After an accepted report, only an operator lowers the term (L1).
+            }
+            return seen.getTerm() > term.orElse(0) || (seen.hasLeaderId() && seen.getLeaderId() != self);
+        }
+    }
 
     public LegacyLeaderReports(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler) {
         this.calls = calls;
@@ -77,29 +77,29 @@ return seen.getTerm() > term.orElse(0) || (seen.hasLeaderId() && seen.getLeaderI
     /** Sends a report. If it has a term and is accepted, the node becomes a member of the epoch (B7). */
     public LeaderReport report(int leaderId, OptionalLong term) {
         synchronized (sending) {
-if (term.orElse(1) < 1) {
-throw new IllegalArgumentException("term: " + term.getAsLong() + " (expected: 1 or more)");
-}
+            if (term.orElse(1) < 1) {
+                throw new IllegalArgumentException("term: " + term.getAsLong() + " (expected: 1 or more)");
+            }
             adoptGrant(); // This report supersedes a grant that no heartbeat has followed yet.
             // The election has happened even if this call fails, so the previous claim must not be repeated.
-setClaim(leaderId == nodeId ? new Claim(term, loop.current().revision(), UNSENT) : null);
-return send(leaderId, term);
-}
-}
+            setClaim(leaderId == nodeId ? new Claim(term, loop.current().revision(), UNSENT) : null);
+            return send(leaderId, term);
+        }
+    }
 
-private LeaderReport send(int leaderId, OptionalLong term) {
-long incarnation = loop.incarnation();
-            UpdateLeaderResponse reply = calls.call(
-                    GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReports.request(leaderId, incarnation, term));
-            LeaderReport report = Replies.leaderReport(reply);
-            if (report.accepted() && leaderId == nodeId) {
-                setClaim(new Claim(term, Replies.revision(reply), incarnation));
-            }
-            if (report.accepted() && term.isPresent()) {
-                loop.setMemberOfEpoch(reply.getEpoch());
-            }
-            return report;
-}
+    private LeaderReport send(int leaderId, OptionalLong term) {
+        long incarnation = loop.incarnation();
+        UpdateLeaderResponse reply = calls.call(
+                GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReports.request(leaderId, incarnation, term));
+        LeaderReport report = Replies.leaderReport(reply);
+        if (report.accepted() && leaderId == nodeId) {
+            setClaim(new Claim(term, Replies.revision(reply), incarnation));
+        }
+        if (report.accepted() && term.isPresent()) {
+            loop.setMemberOfEpoch(reply.getEpoch());
+        }
+        return report;
+    }
 
     @Override
     public synchronized void onReply(Revision revision, Message reply) {
@@ -133,8 +133,8 @@ long incarnation = loop.incarnation();
                 GetLeaderRequest request =
                         Reads.notBefore(calls.position().get(), GetLeaderRequest.getDefaultInstance());
                 if (calls.call(GatewayServiceGrpc.getGetLeaderMethod(), request).getStateAgeMs() > 0) {
-return; // Stale state may hide another leader (R2).
-}
+                    return; // Stale state may hide another leader (R2).
+                }
             }
             synchronized (sending) {
                 claim().filter(it -> it.incarnation() != loop.incarnation()).ifPresent(it -> send(nodeId, it.term()));
@@ -152,8 +152,7 @@ return; // Stale state may hide another leader (R2).
             return false; // The reply describes the time before the report.
         }
         return !isSameEpoch(own.revision(), revision)
-                || leadersIn(reply)
-                        .anyMatch(seen -> own.isSupersededBy(seen, nodeId));
+                || leadersIn(reply).anyMatch(seen -> own.isSupersededBy(seen, nodeId));
     }
 
     private static boolean isSameEpoch(Revision one, Revision other) {

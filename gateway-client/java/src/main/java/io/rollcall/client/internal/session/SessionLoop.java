@@ -279,7 +279,7 @@ public final class SessionLoop {
             registerAgain();
         } else {
             awaitsFirstHeartbeat = false;
-updates.onHeartbeat(Replies.revision(reply), latest.revision());
+            updates.onHeartbeat(Replies.revision(reply), latest.revision());
             if (updates.dueIn().filter(Duration::isZero).isPresent()) {
                 sendUpdate();
             }
