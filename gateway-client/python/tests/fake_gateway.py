@@ -30,7 +30,8 @@ class FakeGateway(grpc.GenericRpcHandler):
         self._refusal = None
         directory = files.certs / "gateway"
         pair = ((directory / "key.pem").read_bytes(), (directory / "cert.pem").read_bytes())
-        self._server = grpc.server(ThreadPoolExecutor(8), [self])
+        self._pool = ThreadPoolExecutor(8)
+        self._server = grpc.server(self._pool, [self])
         self.port = self._server.add_secure_port("127.0.0.1:0", grpc.ssl_server_credentials([pair]))
         self.target = f"localhost:{self.port}"
         self._server.start()
@@ -45,6 +46,7 @@ class FakeGateway(grpc.GenericRpcHandler):
 
     def close(self):
         self._server.stop(None).wait()
+        self._pool.shutdown(wait=False)
 
     def service(self, handler_call_details):
         name = handler_call_details.method.rpartition("/")[2]

@@ -13,6 +13,7 @@ from unittest import mock
 
 import grpc
 
+from fake_gateway import FakeGateway
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
 from rollcall import EpochFile, GatewayError, SessionListener, SessionState
 from rollcall._calls import REGISTER_NODE
@@ -53,6 +54,18 @@ class RecordingListener(SessionListener):
 
 
 class SessionTest(GatewayCase):
+    def test_close_does_not_repeat_a_stalled_heartbeat(self):
+        gateway = FakeGateway(self.files)
+        self.addCleanup(gateway.close)
+        gateway.serves_streams = True
+        session = self.client(1, gateway.target).register("10.0.0.1", 5000)
+        eventually(lambda: not session._loop._awaits_first_heartbeat, "the first heartbeat")
+        gateway.delay = None
+        session._loop.send_heartbeat_soon()
+        eventually(lambda: len(gateway.requests) == 3, "the second heartbeat")
+        session._abandon()
+        self.assertEqual(3, len(gateway.requests))
+
     def test_the_registered_callback_can_update_the_node(self):
         gateway, listener = self.shared(), mock.create_autospec(SessionListener, instance=True)
         client = self.client(1, gateway.target)
@@ -79,7 +92,7 @@ class SessionTest(GatewayCase):
         client.register("10.0.0.1", 5000)._heartbeat()
         self.assertTrue(before == random.getstate())
 
-    @mock.patch("rollcall._session_loop._CLEANUP_TIMEOUT", TIMEOUT)
+    @mock.patch("rollcall._session_loop._LEAVE_TIMEOUT", TIMEOUT)
     def test_a_registration_that_is_interrupted_or_loses_its_reply_is_removed(self):
         client = self.client(1, self.shared().target)
         for failure in (KeyboardInterrupt(), GatewayError("no reply", "DEADLINE_EXCEEDED")):

@@ -121,6 +121,7 @@ class HeartbeatSender:
         self._stream: Optional[HeartbeatStream] = None
         self._failed_streams = 0
         self._unary_calls_left = 0
+        self._is_stopped = False
         self._previous_token: Optional[Validity] = None
 
     def send(self, request: pb.HeartbeatRequest, timeout: float) -> pb.HeartbeatResponse:
@@ -132,7 +133,7 @@ class HeartbeatSender:
         try:
             return self._send_on_stream(request, timeout)
         except GatewayError as e:
-            if e.code == "DEADLINE_EXCEEDED" or e.retry_after is not None:
+            if e.code == "DEADLINE_EXCEEDED" or e.retry_after is not None or self._is_stopped:
                 # Do not resend the heartbeat as a unary call. If the heartbeat timed out or the gateway requested a
                 # retry delay, the unary call would fail too.
                 raise
@@ -171,17 +172,18 @@ class HeartbeatSender:
         # Get the current connection for each heartbeat, because the connection is replaced when the certificate
         # changes or the client fails over.
         with self._calls.connection(timeout) as connection:
-            if self._stream is None or not self._stream.is_open_on(connection):
+            stream = self._stream  # Another thread may close the sender, which clears the field.
+            if stream is None or not stream.is_open_on(connection):
                 self.close()
-                self._stream = HeartbeatStream(self._calls, connection, self._on_stream_broken)
+                stream = self._stream = HeartbeatStream(self._calls, connection, self._on_stream_broken)
             try:
-                reply = self._stream.send(request, timeout)
+                reply = stream.send(request, timeout)
             except GatewayError as e:
                 self.close()
                 if e.code == "DEADLINE_EXCEEDED":
                     self._calls.record_missed_deadline(connection)
                 raise
-        if self._stream.response_count > 1:
+        if stream.response_count > 1:
             self._failed_streams = 0
         return reply
 
@@ -197,6 +199,11 @@ class HeartbeatSender:
             self._failed_streams = 0
             self._unary_calls_left = _UNARY_CALLS_BEFORE_STREAM_RETRY
             _log.info("Falling back to unary heartbeats because streams are unsupported or keep breaking")
+
+    def stop(self) -> None:
+        """Closes the stream when the session ends. A heartbeat in flight then fails, and does not delay the exit."""
+        self._is_stopped = True
+        self.close()
 
     def close(self) -> None:
         """Closes the current stream, if there is one."""

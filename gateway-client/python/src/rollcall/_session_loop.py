@@ -277,7 +277,7 @@ class SessionLoop:
         if self._calls.connections.is_inherited:
             return
         was_open = self._transition_to(SessionState.CLOSED)
-        self._heartbeats.close()
+        self._heartbeats.stop()
         if self._thread.is_alive() and self._thread is not threading.current_thread():
             # Wait for the thread before removing the node, because a registration in flight could add the node again.
             self._thread.join()
