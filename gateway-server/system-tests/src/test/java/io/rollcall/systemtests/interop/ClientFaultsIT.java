@@ -314,7 +314,7 @@ class ClientFaultsIT {
         List<String> doctor = new ArrayList<>(List.of(
                 "doctor",
                 "--timeout",
-                Integer.toString(deadlineSeconds(caller)),
+                deadlineSeconds(caller) + "s",
                 "--target",
                 caller.target,
                 "--credentials",
