@@ -96,7 +96,7 @@ class ReleaseFilesIT {
                 .containsExactlyInAnyOrderElementsOf(ClassPathIT.classPath(cli.resolve("lib/rollcall.jar")));
         assertThat(ShellCommand.lines(cli, "find * -type f ! -name '*.jar'"))
                 .contains("LICENSE", "THIRD-PARTY.txt", "licenses/MIT.txt")
-                .contains("share/man/man1/rollcall-nodes.1", "share/bash-completion/completions/rollcall")
+                .contains("share/man/man1/rollcall-node-list.1", "share/bash-completion/completions/rollcall")
                 .noneMatch(name -> name.contains("gateway"));
     }
 
