@@ -17,7 +17,8 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
-from ._credentials import node_dns_name, read_file
+from ._credentials import node_dns_name
+from ._files import read_file
 from ._node_key import NodeKey, base64url, generate_key
 
 _TRUST_DOMAIN = "rollcall.test"

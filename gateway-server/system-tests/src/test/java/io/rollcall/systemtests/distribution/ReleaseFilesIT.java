@@ -178,7 +178,7 @@ class ReleaseFilesIT {
 
         try (ChildProcess gateway = ShellCommand.start(etc, serve, full, DevCerts.TRUST_DOMAIN)) {
             String target = gateway.awaitLine("Gateway ready:").split("[ ,]")[3];
-            String nodes = " nodes --credentials dev/alpha/operator-admin --target \"$2\"";
+            String nodes = " node list --credentials dev/alpha/operator-admin --target \"$2\"";
             ShellCommand.lines(etc, "\"$1/bin/rollcall\"" + nodes, cli, target);
             ShellCommand.lines(etc, "\"$JAVA_HOME/bin/java\" -jar \"$1/lib/rollcall.jar\"" + nodes, full, target);
 
