@@ -10,16 +10,15 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
-import io.rollcall.client.SessionListener;
 import io.rollcall.client.internal.connection.Replies;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.ReplyTap;
 import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchNodesResponse;
 import java.io.IOException;
@@ -77,7 +76,6 @@ final class BusyNamespace implements AutoCloseable {
                 .targets(targets)
                 .credentials(NodeCredentials.fromDirectory(credentialsDir))
                 .intercept(replies)
-                .intercept((ReplyTap) this::recordAcknowledgment)
                 .build();
         clients.add(client);
         return client;
@@ -110,30 +108,22 @@ final class BusyNamespace implements AutoCloseable {
                     timer));
             return;
         }
-        NodeSession session = new DiscoveryNode(client(targets(), credentials.nodeDirectory(id), replies))
-                .joinCluster(NODE, new SessionListener() {
-                    @Override
-                    public void updateRefused(GatewayException cause) {
-                        permanentFailures.add(cause.toString());
-                    }
-                });
+        GatewayClient client = client(targets(), credentials.nodeDirectory(id), replies);
+        NodeSession session = new DiscoveryNode(client).joinCluster(NODE);
         if (id == 2) {
-            timer.scheduleWithFixedDelay(() -> change(session), 0, 500, TimeUnit.MILLISECONDS);
+            timer.scheduleWithFixedDelay(() -> change(client, session), 0, 500, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void change(NodeSession session) {
+    private void change(GatewayClient client, NodeSession session) {
         String changeId = Integer.toString(changes.incrementAndGet());
         try {
-            session.update(NODE.metadata(Map.of(CHANGE, changeId)));
+            NodeCalls.updateOnce(client, session, Map.of(CHANGE, changeId));
+            acknowledged.add(changeId);
         } catch (RuntimeException e) {
-            permanentFailures.add(e.toString());
-        }
-    }
-
-    private void recordAcknowledgment(Object request, Object reply) {
-        if (request instanceof RegisterNodeRequest update && update.containsMetadata(CHANGE)) {
-            acknowledged.add(update.getMetadataOrThrow(CHANGE));
+            if (!(e instanceof GatewayException refused && refused.isTransient())) {
+                permanentFailures.add(e.toString());
+            }
         }
     }
 
@@ -191,7 +181,7 @@ final class BusyNamespace implements AutoCloseable {
         private long revision;
 
         @Override
-        public void onReply(Object request, Object reply) {
+        public void onReply(Object reply) {
             if (!(reply instanceof WatchNodesResponse message)) {
                 return;
             }

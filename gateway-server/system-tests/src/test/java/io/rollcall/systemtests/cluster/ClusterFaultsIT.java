@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayException;
-import io.rollcall.client.NodeDescription;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -177,9 +176,8 @@ class ClusterFaultsIT {
         private void change(int step) {
             int node = step % nodes.size();
             try {
-                nodes.get(node)
-                        .session()
-                        .update(NodeDescription.of("10.0.0.1", 5000).metadata(Map.of(STEP, Integer.toString(step))));
+                MemberNode member = nodes.get(node);
+                NodeCalls.updateOnce(member.client(), member.session(), Map.of(STEP, Integer.toString(step)));
                 acknowledged.set(node, step);
                 count++;
             } catch (GatewayException e) {

@@ -13,7 +13,7 @@ final class ReplyRecorder implements ReplyTap {
     private int bootstrapGrants;
 
     @Override
-    public synchronized void onReply(Object request, Object reply) {
+    public synchronized void onReply(Object reply) {
         if (reply instanceof RegisterNodeResponse registered && registered.getIsBootstrap()) {
             bootstrapGrants++;
         } else if (reply instanceof HeartbeatResponse heartbeat

@@ -45,7 +45,7 @@ final class FirstYearNodes implements AutoCloseable {
             start, issued = time.time(), os.path.realpath(sys.argv[1] + "/current")
             files = (f"{issued}/{name}" for name in ("cert.pem", "../key.pem", "ca.pem", "token.jwt"))
             targets = json.load(open(issued + "/enrollment.json"))["targets"]
-            client = rollcall.GatewayClient(targets, rollcall.Credentials(*files), timeout=60)
+            client = rollcall.GatewayClient(targets, rollcall.NodeCredentials(*files), timeout=60)
             client.register("10.0.0.2", int(sys.argv[2]), timeout=300)
             while {1, 2, 3} - {node.id for node in client.nodes() if node.last_seen.timestamp() > start}:
                 time.sleep(1)
@@ -64,8 +64,8 @@ final class FirstYearNodes implements AutoCloseable {
             with rollcall.GatewayClient(credentials=sys.argv[1]) as client:
                 if sys.argv[2] == "register":
                     client.register("10.0.0.1", 5000, listener=Listener(), timeout=300)
-                for change in client.watch():
-                    for node in change.view.nodes.values():
+                for view in client.watch():
+                    for node in view.nodes.values():
                         print("sees port", node.port, flush=True)
             """;
 

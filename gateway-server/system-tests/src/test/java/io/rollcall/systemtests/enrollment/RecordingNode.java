@@ -45,7 +45,7 @@ final class RecordingNode implements AutoCloseable {
 
     /** Reads the stream's messages, because a view shows neither a repeated snapshot nor a brief change. */
     static ReplyTap watchEvents(List<String> events) {
-        return (request, reply) -> {
+        return reply -> {
             if (!(reply instanceof WatchNodesResponse message)) {
                 return;
             }

@@ -1,5 +1,8 @@
 package io.rollcall.systemtests.harness;
 
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeSession;
+import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
@@ -127,5 +130,20 @@ public final class NodeCalls {
                         .setIncarnation(node + 100)
                         .setEpoch(epoch)
                         .build());
+    }
+
+    /**
+     * Replaces the metadata of a {@link DiscoveryNode} at 10.0.0.1:5000, and waits for the acknowledgment. The session's
+     * own update would repeat a lost write, and so hide a violation of D1.
+     */
+    public static void updateOnce(GatewayClient client, NodeSession session, Map<String, String> metadata) {
+        RegisterNodeRequest request = RegisterNodeRequest.newBuilder()
+                .setNodeId(session.nodeId())
+                .setIncarnation(session.registration().incarnation())
+                .setIpAddress("10.0.0.1")
+                .setPort(5000)
+                .putAllMetadata(metadata)
+                .build();
+        GatewayChannel.callsOf(client).call(GatewayServiceGrpc.getRegisterNodeMethod(), request);
     }
 }

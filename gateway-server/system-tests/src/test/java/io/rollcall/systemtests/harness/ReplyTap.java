@@ -9,28 +9,20 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 
-/** Shows a test each reply, with the call's latest request, just before the client processes it. */
+/** Shows a test each reply just before the client processes it. */
 public interface ReplyTap extends ClientInterceptor {
-    void onReply(Object request, Object reply);
+    void onReply(Object reply);
 
     @Override
     default <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-            private volatile Q request;
-
-            @Override
-            public void sendMessage(Q message) {
-                request = message;
-                super.sendMessage(message);
-            }
-
             @Override
             public void start(ClientCall.Listener<R> listener, Metadata headers) {
                 super.start(
                         new SimpleForwardingClientCallListener<>(listener) {
                             @Override
                             public void onMessage(R reply) {
-                                onReply(request, reply);
+                                onReply(reply);
                                 super.onMessage(reply);
                             }
                         },

@@ -4,7 +4,6 @@ import static io.rollcall.client.internal.enrollment.EnrollmentFailures.permanen
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
-import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.connection.CallLimits;
@@ -30,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enrolls a credentials directory and renews it. An application calls {@link GatewayClientBuilder#enroll} instead, and
+ * Enrolls a credentials directory and renews it. An application calls {@code GatewayClientBuilder.enroll} instead, and
  * its client renews the directory.
  *
  * <p>Thread-safe. Several processes may use the same directory. Methods throw {@link EnrollmentException} if a request

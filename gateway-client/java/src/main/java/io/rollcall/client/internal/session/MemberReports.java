@@ -1,6 +1,5 @@
 package io.rollcall.client.internal.session;
 
-import io.rollcall.client.ClusterMember;
 import io.rollcall.client.ClusterStart;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
@@ -26,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a {@link ClusterMember}'s ready report, and after that its leader report, in the background. Both are retried
+ * Sends a cluster member's ready report, and after that its leader report, in the background. Both are retried
  * until the gateway has answered them. Thread-safe; the mutable state is guarded by {@code this}, which is never held
  * during a call.
  */
