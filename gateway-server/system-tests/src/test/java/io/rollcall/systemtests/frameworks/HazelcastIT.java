@@ -232,7 +232,7 @@ class HazelcastIT extends InMemoryScenarios {
 
         await().until(() -> !replaced.isRunning());
         assertThat(logged("Rollcall is shutting down"))
-                .satisfiesExactly(first -> assertThat(first).contains("removed"), next -> assertThat(next)
+                .satisfiesExactly(first -> assertThat(first).contains("evicted"), next -> assertThat(next)
                         .contains("the same node ID"));
     }
 

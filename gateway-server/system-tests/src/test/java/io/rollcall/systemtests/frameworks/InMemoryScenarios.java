@@ -45,7 +45,7 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
         awaitOneCluster(members);
 
         operator.evict(2);
-        assertExits(members.remove(1), "has been removed");
+        assertExits(members.remove(1), "has been evicted");
         awaitOneCluster(members);
 
         operator.resetBootstrap(

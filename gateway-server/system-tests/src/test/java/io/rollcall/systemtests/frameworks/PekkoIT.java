@@ -129,7 +129,7 @@ class PekkoIT extends InMemoryScenarios {
 
         PekkoFramework.awaitReady(second);
         operator.evict(1);
-        assertShutsDown(second, secondLog, "has been removed");
+        assertShutsDown(second, secondLog, "has been evicted");
     }
 
     @Test

@@ -271,7 +271,7 @@ class RatisIT extends FrameworkScenarios {
         Map<String, String> form = Map.of("member", "alpha/node/" + leader, "serial", serial, "reason", "stolen");
         assertThat(admin.submit("/certificates/block", form).statusCode()).isEqualTo(303);
 
-        assertStops(leader, "was revoked");
+        assertStops(leader, "was evicted or revoked");
         running.get(leader % 3 + 1).ratis().removeMember(leader);
         start(4);
         assertAllReplicate();

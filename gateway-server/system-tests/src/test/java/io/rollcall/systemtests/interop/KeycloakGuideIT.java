@@ -69,7 +69,7 @@ class KeycloakGuideIT {
 
             operator.evict(2);
             assertThat(second.exitCode()).isEqualTo(1);
-            second.awaitText("has been removed");
+            second.awaitText("has been evicted");
             assertThat(first.isAlive()).isTrue();
 
             operator.resetBootstrap(
