@@ -58,7 +58,7 @@ final class GatewayHost implements AutoCloseable {
         Credential issued = certs.serverIssuer().certificate(spec);
         arguments.add("--" + optionPrefix + "certificate="
                 + Files.writeString(dir.resolve(optionPrefix + "cert.pem"), issued.certificatePem()));
-        arguments.add("--" + optionPrefix + "key="
+        arguments.add("--" + optionPrefix + "key-file="
                 + Files.writeString(dir.resolve(optionPrefix + "key.pem"), issued.keyPem()));
     }
 
