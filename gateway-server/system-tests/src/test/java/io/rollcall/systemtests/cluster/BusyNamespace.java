@@ -3,6 +3,7 @@ package io.rollcall.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
@@ -10,6 +11,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
+import io.rollcall.client.WatchListener;
 import io.rollcall.client.internal.connection.Replies;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
@@ -84,7 +86,7 @@ final class BusyNamespace implements AutoCloseable {
     private void watch(List<String> targets) {
         Watcher watcher = new Watcher();
         watchers.add(watcher);
-        client(targets, credentials.operatorDirectory(), watcher).watch();
+        client(targets, credentials.operatorDirectory(), watcher).watch(watcher);
         await("a snapshot").atMost(Duration.ofMinutes(1)).until(() -> watcher.snapshots.get() > 0);
     }
 
@@ -173,7 +175,8 @@ final class BusyNamespace implements AutoCloseable {
                 }));
     }
 
-    private static final class Watcher implements ReplyTap {
+    private static final class Watcher implements ReplyTap, WatchListener {
+        private final Map<Long, List<WatchChange>> received = new ConcurrentHashMap<>();
         private final AtomicInteger snapshots = new AtomicInteger();
         private final Set<String> seen = ConcurrentHashMap.newKeySet();
         private final Map<Integer, Instant> joined = new ConcurrentHashMap<>();
@@ -188,7 +191,15 @@ final class BusyNamespace implements AutoCloseable {
             if (message.getSnapshot().getComplete()) {
                 snapshots.incrementAndGet();
             }
-            for (WatchChange change : message.getChanges().getChangesList()) {
+            if (message.hasChanges()) {
+                received.put(message.getRevision(), message.getChanges().getChangesList());
+            }
+        }
+
+        /** Checks only the applied messages. A client that leaves a stale gateway discards one that gRPC has read ahead. */
+        @Override
+        public void viewChanged(ClusterView view) {
+            for (WatchChange change : received.getOrDefault(view.revision().number(), List.of())) {
                 if (change.getRevision() != ++revision) {
                     violations.add("revision gap before " + change);
                 }
