@@ -234,7 +234,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assertNotEqual(before, os.readlink(self.directory / "current"))
 
     def test_the_name_defaults_to_the_host_name_if_that_is_valid(self):
-        self.assert_fails("invalid name", error=ValueError, name="two words")
+        self.assert_fails("invalid name", error=ValueError, machine_name="two words")
         for index, (host, name) in enumerate((("gpu-1", None), ("gpu-1", "rack-2"), ("(none)", None))):
             with mock.patch("socket.gethostname", return_value=host):
                 enroll(self.server.token, self.directory / str(index), timeout=TIMEOUT, machine_name=name)
