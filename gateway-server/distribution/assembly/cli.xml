@@ -28,7 +28,7 @@
         <include>lib/tool.options</include>
         <include>share/bash-completion/completions/rollcall</include>
         <include>share/man/man1/*</include>
-        <include>share/recipes/*.service</include>
+        <include>share/recipes/*.*</include>
       </includes>
       <excludes>
         <exclude>**/rollcall-gateway*</exclude>

@@ -32,7 +32,6 @@
       <includes>
         <include>bin/**</include>
         <include>lib/create-class-archive</include>
-        <include>%regex[share/recipes/[a-z]+]</include>
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>
@@ -42,8 +41,23 @@
       <excludes>
         <exclude>bin/**</exclude>
         <exclude>lib/create-class-archive</exclude>
-        <exclude>%regex[share/recipes/[a-z]+]</exclude>
       </excludes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../../gateway-client/cli/recipes</directory>
+      <outputDirectory>share/recipes</outputDirectory>
+      <excludes>
+        <exclude>*.*</exclude>
+      </excludes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../../gateway-client/cli/recipes</directory>
+      <outputDirectory>share/recipes</outputDirectory>
+      <includes>
+        <include>*.*</include>
+      </includes>
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>

@@ -38,8 +38,14 @@ enum StockServer {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** The property {@code rollcall.supervisor} selects another build's supervisor and recipes, for a comparison. */
+    static Path installation() {
+        String other = System.getProperty("rollcall.supervisor");
+        return other == null ? Distribution.tree() : Path.of(other);
+    }
+
     Path recipe() {
-        return Distribution.tree().resolve("share/recipes/" + label());
+        return installation().resolve("share/recipes/" + label());
     }
 
     /** Returns the command of the shipped systemd unit, whose variables a shell expands in the same way. */
@@ -47,7 +53,7 @@ enum StockServer {
         String unit = Files.readString(recipe().resolveSibling("rollcall-" + label() + ".service"));
         return unit.replace("\\\n", "")
                 .replaceFirst("(?s).*\nExecStart=/opt/rollcall/current([^\n]*).*", "$1")
-                .replaceFirst("^", Matcher.quoteReplacement("'" + Distribution.tree() + "'"));
+                .replaceFirst("^", Matcher.quoteReplacement("'" + installation() + "'"));
     }
 
     List<String> function(String... call) {
