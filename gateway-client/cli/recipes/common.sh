@@ -1,0 +1,67 @@
+# shellcheck shell=bash
+# Functions that the recipes share.
+
+# The supervisor stops for good after a refusal (EX_CONFIG), and is restarted after any other failure.
+refuse() { echo "$*" >&2 && exit 78; }
+retry_later() { echo "$*" >&2 && exit 75; }
+
+# refuse_options NAMES ADVICE [OPTION]...: refuses any option whose name matches the regular expression.
+refuse_options() {
+  local pattern="^--?($1)(=|\$)" advice=$2 option
+  for option in "${@:3}"; do
+    [[ ! ${option//_/-} =~ $pattern ]] || refuse "remove the option ${option%%=*}: $advice"
+  done
+}
+
+bracketed() { if [[ $1 == *:* ]]; then echo "[$1]"; else echo "$1"; fi; }
+is_loopback() { grep -Eiq '^(127\.[0-9.]+|::1|(.*\.)?localhost(\.localdomain)?\.?)$' <<<"$1"; }
+peer_hosts() { tr , '\n' <<<"$ROLLCALL_PEERS" | sed 's/:[0-9]*$//' | tr -d '[]'; }
+
+# Prints the IP addresses of a host, if any. Omits those of a name that other machines cannot use.
+resolve() {
+  if [[ $1 == *:* || $1 != *[!0-9.]* ]]; then
+    echo "$1"
+  elif is_loopback "$1"; then
+    echo 127.0.0.1
+  else
+    { getent ahosts "$1" || true; } | awk '$1 !~ /^(127\.|::1$|169\.254\.|fe80:|0\.0\.0\.0|::$)/ { print $1 }' | sort -u
+  fi
+}
+
+# Prints the IP addresses of --address, or exits.
+advertised_ips() {
+  local entry
+  resolve "$ROLLCALL_HOST" | grep . && return
+  # Only an entry in the file is permanent. systemd resolves the machine's name to 127.0.0.2 until the network is up.
+  if entry=$(getent -s files ahosts "$ROLLCALL_HOST"); then
+    refuse "/etc/hosts maps $ROLLCALL_HOST to ${entry%% *}, which other machines cannot reach;" \
+      "correct that entry, or put an IP address in --address"
+  fi
+  retry_later "cannot resolve $ROLLCALL_HOST to an address that other machines can reach; check DNS and --address"
+}
+
+# local_ips IPS: prints those that this machine has, or exits. Without iproute2, the server reports a missing address.
+local_ips() {
+  local ip
+  for ip in $1; do
+    if ! command -v ip >/dev/null || [[ $(ip route get "$ip" 2>&1) == local\ * ]]; then echo "$ip"; fi
+  done | grep . || retry_later "this machine does not have the address ${1//$'\n'/ or }; check the network and --address"
+}
+
+# Prints the IP addresses at which the server listens by default, or exits.
+listen_ips() {
+  local ips
+  ips=$(advertised_ips) && local_ips "$ips"
+}
+
+# A cluster is either on one machine's loopback addresses or on a network.
+require_same_network() {
+  local peer
+  [[ $ROLLCALL_ROLE == join && $ROLLCALL_PEERS ]] || return 0
+  for peer in $(peer_hosts); do
+    is_loopback "$peer" && continue
+    is_loopback "$ROLLCALL_HOST" || return 0
+    refuse "the member at $peer cannot reach the loopback address $ROLLCALL_HOST; put this machine's address in --address"
+  done
+  is_loopback "$ROLLCALL_HOST" || retry_later "the member at $peer has a loopback address; change that member's --address"
+}
