@@ -1,5 +1,5 @@
 # See StockServer.java for the functions and variables.
-ctl() { etcdctl --endpoints="$HOST:2379" "$@"; }
+ctl() { etcdctl --endpoints="$HOST:${PORT:-2379}" "$@"; }
 
 write() { ctl put "$1" written; }
 keys() { ctl get --prefix --keys-only ''; }

@@ -1,8 +1,8 @@
 # See StockServer.java for the functions and variables.
 at() { HOME=$VOLUME mongosh --quiet "mongodb://$1&serverSelectionTimeoutMS=3000" --eval "disableTelemetry(); $2"; }
 
-write() { at "$HOST/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "db.written.insertOne({_id: '$1'})"; }
-keys() { at "$HOST/test?directConnection=true&readPreference=nearest" 'db.written.find().forEach(it => print(it._id))'; }
+write() { at "$HOST:${PORT:-27017}/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "db.written.insertOne({_id: '$1'})"; }
+keys() { at "$HOST:${PORT:-27017}/test?directConnection=true&readPreference=nearest" 'db.written.find().forEach(it => print(it._id))'; }
 
 # Fails until all members vote, because only then does the set survive the loss of any one of them.
 identity() {

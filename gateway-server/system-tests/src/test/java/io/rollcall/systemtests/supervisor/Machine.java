@@ -79,7 +79,7 @@ final class Machine {
 
     void start(String... options) throws IOException {
         String members = server == StockServer.GALERA ? " --members 1,2,3 " : " ";
-        environment.put("ADDRESS", address() + ":" + server.port);
+        environment.put("ADDRESS", environment.getOrDefault("ADVERTISED", address() + ":" + server.port));
         environment.put("OPTIONS", members + String.join(" ", options));
         manage(List.of("sh", "-c", "exec " + server.unitCommand()), Set.of(0, 1, 2));
     }
@@ -91,7 +91,7 @@ final class Machine {
     private void manage(List<String> program, Set<Integer> finalExitCodes) {
         List<String> command = new ArrayList<>();
         if (host != null) {
-            command.addAll(host.exec());
+            command.addAll(enterHost());
             command.add(Tool.UNSHARE.path());
             command.addAll(List.of(ISOLATION.split(" ")));
             command.addAll(List.of("bash", "-c", "\"$@\"; exit", "init"));
@@ -113,6 +113,20 @@ final class Machine {
             }
         });
         manager.start();
+    }
+
+    /** Runs a program in the machine's network, with the service's variables. */
+    ChildProcess runOnHost(List<String> program) {
+        return launch(Stream.concat(enterHost().stream(), program.stream()).toList());
+    }
+
+    /** A file named {@code hosts} in the machine's home replaces {@code /etc/hosts} in a private mount namespace. */
+    private List<String> enterHost() {
+        List<String> command = new ArrayList<>(host.exec());
+        if (Files.exists(home.resolve("hosts"))) {
+            command.addAll(List.of("sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", home + "/hosts"));
+        }
+        return command;
     }
 
     private ChildProcess launch(List<String> command) {
