@@ -47,6 +47,34 @@ prepare_java() {
   esac
 }
 
+# Prepares "rollcall run". The usual Java variables belong to its server, and may name an agent, a port or an old Java.
+prepare_supervisor() {
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  JAVA_OPTS="-XX:+PerfDisableSharedMem ${ROLLCALL_JAVA_OPTS:-}"
+  ROLLCALL_WRAPPER=$(signal_wrapper 2>/dev/null)
+  export ROLLCALL_WRAPPER
+  if [ -n "${ROLLCALL_JAVA_HOME:-}" ]; then
+    JAVA_HOME=$ROLLCALL_JAVA_HOME
+    (prepare_java) 2>/dev/null || fail "ROLLCALL_JAVA_HOME is $JAVA_HOME. Set it to Java $min_java or later, or unset it."
+  else
+    for JAVA_HOME in "${JAVA_HOME:-}" '' /usr/lib/jvm/*; do # An empty value selects the Java in PATH.
+      if (prepare_java) 2>/dev/null; then return; fi
+    done
+    fail "Java $min_java or later was not found. Install it, and add it to PATH or set ROLLCALL_JAVA_HOME."
+  fi
+}
+
+# Prints the words that the supervisor puts before each command, one per line. Java cannot reset a child's signals, and
+# Java 17 leaves SIGQUIT blocked. BSD's and BusyBox's env lack the option.
+signal_wrapper() {
+  env --default-signal nice -n 0 true || return 0
+  printf '%s\n' env --default-signal
+  # Under nohup, the server must also survive a logout.
+  if sh -c 'kill -HUP $$'; then echo --ignore-signal=HUP; fi
+  # Without a program in between, env would take a path that contains "=" for a variable.
+  printf '%s\n' nice -n 0
+}
+
 # Prints the path of the class-data archive for this installation and this build of Java. The JVM recognizes a changed jar
 # only by its size and timestamp. A reproducible build can preserve both, and the JVM would then run the archived
 # classes of the old jar. The name therefore depends on the contents of Rollcall's jars, which also list the libraries.
@@ -130,7 +158,7 @@ fill_class_cache() {
 run_tool() {
   [ -n "$runtime" ] || prepare_java
   # The serial garbage collector needs the least memory, but the JVM refuses to start if two collectors are selected.
-  case "${JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+  case "${JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-XX:+Use*GC*) collector= ;;
     *) collector=-XX:+UseSerialGC ;;
   esac

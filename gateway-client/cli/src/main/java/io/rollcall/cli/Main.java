@@ -93,7 +93,8 @@ public final class Main {
         line.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
         try {
             int exitCode = line.execute(args);
-            return line.getOut().checkError()
+            // The output of "run" is only a log, and its exit code decides whether the service is restarted.
+            return line.getOut().checkError() && !(args.length > 0 && args[0].equals("run"))
                     ? errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED)
                     : exitCode;
         } catch (RuntimeException | Error e) { // picocli handles exceptions but lets an Error propagate.
@@ -120,6 +121,7 @@ public final class Main {
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedCommandList());
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
         return line.setExpandAtFiles(false)
+                .setOverwrittenOptionsAllowed(first.equals("run")) // OPTIONS overrides a systemd unit's arguments.
                 .setUsageHelpAutoWidth(true)
                 .registerConverter(Path.class, new PathConverter())
                 .registerConverter(Duration.class, new DurationConverter());

@@ -4,6 +4,7 @@ import io.rollcall.text.Durations;
 import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -17,11 +18,28 @@ final class Subprocess {
     private static final int MAX_OUTPUT_CHARS = 8192;
     private static final int MAX_REASON_CHARS = 300;
     private static final long POLL_MILLIS = 20;
+    private static final int CANNOT_EXECUTE = 126;
+    private static final int NOT_FOUND = 127;
+
+    /** The launcher saves each variable that it changes under this prefix, as "=VALUE", or as "" if it was unset. */
+    private static final String SAVED = "ROLLCALL_SAVED_";
+
+    /** Discards the output once the log is closed, where the server itself would be killed by SIGPIPE. */
+    private static final String LOG_RELAY = "trap '' HUP INT QUIT PIPE TERM USR1 USR2 ALRM; cat || exec cat >/dev/null";
+
+    static {
+        // The default mechanism runs a program of the JRE, which rejects this JVM after the JRE has been updated.
+        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+    }
 
     private final Process process;
 
     /** @param lines the end of the hook's standard output and standard error, without blank lines */
     record Result(int status, List<String> lines) {
+        boolean couldNotStart() {
+            return status == CANNOT_EXECUTE || status == NOT_FOUND;
+        }
+
         String lastLine() {
             return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
         }
@@ -32,25 +50,47 @@ final class Subprocess {
         }
     }
 
-    private Subprocess(ProcessBuilder builder, Map<String, String> variables) throws IOException {
-        builder.environment().remove("ROLLCALL_JOIN_TOKEN");
-        builder.environment().putAll(variables);
-        process = builder.start();
+    private Subprocess(Process process) {
+        this.process = process;
+    }
+
+    /** Undoes the changes of the launcher and the JVM to the environment and the signals. See {@code bin/rollcall}. */
+    private static ProcessBuilder prepare(List<String> command, Map<String, String> variables) {
+        Stream<String> wrapper = System.getenv().getOrDefault("ROLLCALL_WRAPPER", "").lines();
+        var builder = new ProcessBuilder(Stream.concat(wrapper, command.stream()).toList());
+        Map<String, String> environment = builder.environment();
+        System.getenv().forEach((name, saved) -> {
+            if (name.startsWith(SAVED)) {
+                String original = saved.isEmpty() ? null : saved.substring(1);
+                environment.compute(name.substring(SAVED.length()), (key, changed) -> original);
+                environment.remove(name);
+            }
+        });
+        environment.keySet().removeAll(List.of("ROLLCALL_JOIN_TOKEN", "ROLLCALL_WRAPPER", "NOTIFY_SOCKET"));
+        environment.putAll(variables);
+        return builder.redirectErrorStream(true);
     }
 
     static Subprocess startServer(List<String> command, Map<String, String> variables) {
+        List<ProcessBuilder> pipeline = List.of(
+                prepare(command, variables).redirectInput(Redirect.INHERIT),
+                prepare(List.of("/bin/sh", "-c", LOG_RELAY), Map.of()).redirectOutput(Redirect.INHERIT));
         try {
-            return new Subprocess(new ProcessBuilder(command).inheritIO(), variables);
+            return new Subprocess(ProcessBuilder.startPipeline(pipeline).get(0));
         } catch (IOException e) {
             throw SupervisorException.failed("cannot start the server: " + e.getMessage());
         }
     }
 
-    /** @throws IOException if the hook cannot be started, or was killed after the timeout */
+    /** @throws IOException if the hook was killed after the timeout */
     static Result runHook(String command, Map<String, String> variables, Duration timeout)
             throws IOException, InterruptedException {
-        Subprocess hook =
-                new Subprocess(new ProcessBuilder("/bin/sh", "-c", command).redirectErrorStream(true), variables);
+        Subprocess hook;
+        try {
+            hook = new Subprocess(prepare(List.of("/bin/sh", "-c", command), variables).start());
+        } catch (IOException | OutOfMemoryError e) { // The JVM throws the error if it cannot create a thread.
+            return new Result(CANNOT_EXECUTE, List.of(e.toString()));
+        }
         try {
             return hook.awaitResult(timeout);
         } finally {

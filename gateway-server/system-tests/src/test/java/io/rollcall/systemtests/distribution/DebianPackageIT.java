@@ -158,14 +158,14 @@ class DebianPackageIT {
         assertThat(takeSystemctlCalls()).containsExactly("--system daemon-reload");
         assertThat(sh("find /etc/systemd -name 'rollcall*'")).isEmpty();
 
-        sh("/bin/systemctl --root=/ enable rollcall-gateway");
+        sh("/bin/systemctl --root=/ enable rollcall-gateway rollcall-galera");
         upgrade();
         assertThat(takeSystemctlCalls())
                 .containsExactly("--system daemon-reload", "try-restart rollcall-gateway.service");
         assertThat(host.path(ENABLED_UNIT)).isSymbolicLink();
 
         sh("dpkg --remove rollcall");
-        assertThat(takeSystemctlCalls()).containsExactly("stop rollcall-gateway.service", "--system daemon-reload");
+        assertThat(takeSystemctlCalls()).containsExactly("stop rollcall-gateway.service rollcall-etcd.service rollcall-galera.service rollcall-mongodb.service", "--system daemon-reload");
 
         assertThat(sh("dpkg --purge rollcall")).doesNotContain("Keeping");
         assertThat(sh("find /etc /var/lib -name '*rollcall*'")).isEmpty();
@@ -184,9 +184,7 @@ class DebianPackageIT {
                         "/usr/share/doc/rollcall/copyright");
         // This command exits with 0 even if it reports a misspelled setting.
         assertThat(sh("systemd-analyze verify --man=no " + UNIT)).isEmpty();
-        String recipeUnit = "/usr/share/rollcall/recipes/rollcall-galera.service";
-        assertThat(sh("systemd-analyze verify --man=no " + recipeUnit)).isEmpty();
-        sh("test -x \"$(sed -n 's/.*RECIPE=\\([^ ]*\\).*/\\1/p' " + recipeUnit + ")\"");
+        assertThat(sh("systemd-analyze verify --man=no /lib/systemd/system/rollcall-*")).isEmpty();
         for (String program : List.of("rollcall", "rollcall-gateway")) {
             assertThat(host.run("nobody:nogroup", List.of(PATH), program, "--version"))
                     .contains(Distribution.VERSION);

@@ -1,0 +1,31 @@
+package io.rollcall.process;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+
+/**
+ * Accesses {@code sun.misc.Signal}, the JDK's only signal API, by reflection. Using that API directly causes a compiler
+ * warning that cannot be suppressed, and the build treats warnings as errors.
+ */
+public final class Signals {
+    private Signals() {}
+
+    /**
+     * Replaces the process's handler of a signal, such as {@code HUP}. Each signal runs the action on a new thread.
+     *
+     * @return whether the signal was ignored, as under {@code nohup}. The JVM then keeps ignoring HUP, INT and TERM.
+     * @throws ReflectiveOperationException if the JVM reserves the signal, or lacks the API
+     */
+    public static boolean handle(String name, Runnable action) throws ReflectiveOperationException {
+        Class<?> signal = Class.forName("sun.misc.Signal");
+        Class<?> handler = Class.forName("sun.misc.SignalHandler");
+        InvocationHandler handling = (proxy, method, arguments) -> {
+            action.run();
+            return null;
+        };
+        Object listener = Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {handler}, handling);
+        Object before = signal.getMethod("handle", signal, handler)
+                .invoke(null, signal.getConstructor(String.class).newInstance(name), listener);
+        return handler.getField("SIG_IGN").get(null).equals(before);
+    }
+}
