@@ -11,6 +11,18 @@ identity() {
   [[ $(ctl member list) == *"http://$HOST:2380"* ]]
 }
 
+backup() { ctl snapshot save "$1"; }
+
+# Follows etcd's own instructions for a cluster of one member.
+restore_alone() {
+  rm -r "$VOLUME/data"
+  etcdctl snapshot restore "$1" --data-dir="$VOLUME/data" --name="node-$ID" \
+    --initial-cluster="node-$ID=http://$HOST:2380" --initial-advertise-peer-urls="http://$HOST:2380"
+}
+
+members() { ctl member list | cut -d , -f 1,3; }
+retire() { ctl member remove "$(ctl member list | grep -F "//$1:" | cut -d , -f 1)"; }
+
 convention() {
   local cluster=old-$ID=http://$HOST:2380 state=existing peers=${OTHERS//,/:2379,}:2379
   if [[ ! -d $VOLUME/data/member ]]; then

@@ -16,6 +16,8 @@ keep_writing() {
 keys() { sql -e 'SET wsrep_sync_wait = 1; SELECT id FROM test.written'; }
 identity() { sql -e "SHOW STATUS WHERE Variable_name IN ('wsrep_cluster_state_uuid', 'wsrep_cluster_size')"; }
 
+backup() { mariadb-backup --backup --user=nobody --datadir="$VOLUME/data" --target-dir="$1"; }
+
 convention() {
   local peer first=
   grep -q wsrep_cluster_address "$MYSQL_HOME/my.cnf" || printf '[mysqld]\nwsrep_cluster_address=gcomm://%s\n' "$OTHERS" >>"$MYSQL_HOME/my.cnf"

@@ -12,6 +12,17 @@ identity() {
     print(set.settings.replicaSetId + " " + set.members.map(it => it.host))'
 }
 
+backup() {
+  at "$HOST/?directConnection=true" 'db.fsyncLock()'
+  mkdir "$1"
+  tar -C "$VOLUME/data" --exclude=diagnostic.data -c . | tar -C "$1" -x
+  at "$HOST/?directConnection=true" 'db.fsyncUnlock()'
+}
+
+at_primary() { at "$HOST/?replicaSet=rs0" "$1"; }
+members() { at_primary 'rs.conf().members.forEach(it => print(it._id + " " + it.tags.rollcall))'; }
+retire() { at_primary "rs.remove('$1:27017')"; }
+
 convention() {
   if mkdir "$VOLUME/data"; then
     if [[ $ID == 1 ]] && ! at "$OTHERS/?replicaSet=rs0" 'db.hello()'; then

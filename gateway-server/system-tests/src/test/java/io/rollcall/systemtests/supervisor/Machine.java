@@ -154,6 +154,12 @@ final class Machine {
         main.forEach(ProcessHandle::destroy);
     }
 
+    /** Returns whether the service has exited with a code that needs an operator. */
+    boolean isRefused() throws InterruptedException {
+        ChildProcess current = service;
+        return !current.isAlive() && current.exitCode() == 1;
+    }
+
     int awaitExit() throws InterruptedException {
         return service.exitCode();
     }

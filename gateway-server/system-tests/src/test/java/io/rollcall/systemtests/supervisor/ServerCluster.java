@@ -146,6 +146,22 @@ final class ServerCluster implements AutoCloseable {
         assertReady("a concurrent first start");
     }
 
+    String tokenFor(int id) throws Exception {
+        return admin.token(namespace, "node/" + id).format();
+    }
+
+    String tokenInNewNamespace(int id) throws Exception {
+        return admin.token(admin.newNamespace(), "node/" + id).format();
+    }
+
+    void resetByForce(Path credentials) throws Exception {
+        try (GatewayClient operator = GatewayClient.builder()
+                .enroll(admin.token(namespace, "operator/reset").format(), credentials)
+                .build()) {
+            operator.resetBootstrap("a mistake", true, operator.stats().revision().epoch());
+        }
+    }
+
     void formByConvention() {
         for (Machine machine : machines) {
             machine.startByConvention();

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  *   write KEY    succeeds if the cluster acknowledges the write
  *   keys         prints the keys that this member holds
  *   identity     prints the same text on all members of one cluster
+ *   backup PATH  writes a backup of the running server
+ *   members      prints one line for each configured member (not for Galera)
+ *   retire HOST  removes the member at that address (not for Galera)
  *   convention   runs the server without Rollcall: node 1 bootstraps if its disk is empty and no peer answers
  * </pre>
  */
