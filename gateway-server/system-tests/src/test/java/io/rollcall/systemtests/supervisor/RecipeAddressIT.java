@@ -95,7 +95,7 @@ class RecipeAddressIT {
 
     @ParameterizedTest
     @CsvSource({
-        "ETCD, localhost:2379, [::1]:2379",
+        "ETCD, localhost:2379, [::1]:2381",
         "GALERA, localhost:3306, 127.0.1.1:3306",
         "MONGODB, localhost:27017, 127.0.1.1:27017"
     })
