@@ -97,7 +97,7 @@ class RecipeAddressIT {
     @CsvSource({
         "ETCD, localhost:2379, [::1]:2381",
         "GALERA, localhost:3306, 127.0.1.1:3306",
-        "MONGODB, localhost:27017, 127.0.1.1:27017"
+        "MONGODB, localhost:27017, 127.0.1.1:27018"
     })
     void loopbackAddresses_formAClusterOnOneMachine(StockServer kind, String first, String second) throws Exception {
         create(kind);
@@ -177,6 +177,7 @@ class RecipeAddressIT {
         create(StockServer.GALERA);
         Machine machine = cluster.machine(1);
         append(machine, "my.cnf", "wsrep_provider_options='gmcast.listen_addr=tcp://0.0.0.0:4567'");
+        append(machine, "my.cnf", "socket=" + machine.home + "/other\n[client]\nhost=elsewhere");
         machine.environment.put("SERVER_OPTIONS", "--bind-address=10.2.0.1");
 
         assertThat(join(machine, "10.0.0.1:3306")).containsOnly("0.0.0.0:4567", "10.2.0.1:3306");
