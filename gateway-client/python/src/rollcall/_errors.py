@@ -10,6 +10,8 @@ from .v1 import refusal_pb2
 
 CLOCK_SKEW = "clock_skew"
 REVOKED = "certificate_revoked"
+# The refusals of a renewal which prove that the key never works again.
+LOCKED_OUT = ("identity_revoked", "key_replaced")
 _TRANSIENT = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "ABORTED"}
 # An error with one of these status codes is permanent, unless it is marked as transient. A permanent error persists
 # until someone corrects the credentials, the address or the gateway's configuration. For example, UNAVAILABLE is

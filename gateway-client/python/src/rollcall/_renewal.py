@@ -10,7 +10,7 @@ from ._connections import Connections
 from ._enrolled_directory import EnrolledDirectory
 from ._enrollment import MAX_REQUEST_TIMEOUT, renew, with_renewal_addresses
 from ._enrollment_state import EnrollmentState
-from ._errors import REVOKED, CredentialsError, EnrollmentError, GatewayError, cause_of
+from ._errors import LOCKED_OUT, REVOKED, CredentialsError, EnrollmentError, GatewayError, cause_of
 from ._renewal_schedule import RenewalSchedule
 
 _log = logging.getLogger("rollcall")
@@ -79,7 +79,7 @@ class Renewal:
         if failure is None:
             return refusal
         # The node port refuses a certificate from a retired CA without checking whether it is also revoked.
-        is_revoked = isinstance(failure, EnrollmentError) and failure.reason == "identity_revoked"
+        is_revoked = isinstance(failure, EnrollmentError) and failure.reason in LOCKED_OUT
         return GatewayError(
             f"{refusal}; the renewal failed: {failure}",
             refusal.code,

@@ -13,7 +13,7 @@ from ._backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retr
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
 from ._description import NodeDescription
 from ._details import Details, refuses_details
-from ._errors import REVOKED, CredentialsError, GatewayError
+from ._errors import LOCKED_OUT, REVOKED, CredentialsError, GatewayError
 from ._heartbeats import HeartbeatSender
 from ._model import Registration, Revision
 from ._session_events import SessionListener, SessionNotifier, SessionState
@@ -354,7 +354,7 @@ class SessionLoop:
         """
         return (
             isinstance(failure, GatewayError)
-            and failure.reason in (REVOKED, "identity_revoked")
+            and failure.reason in (REVOKED, *LOCKED_OUT)
             and (self.latest is not None or self.member_of_epoch != 0)
             and self._calls.connections.credentials._stamp_with_token() == stamp_before_call
         )

@@ -301,8 +301,32 @@ class ProbeTarget(_message.Message):
     port: int
     def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ...) -> None: ...
 
+class RecoverClusterRequest(_message.Message):
+    __slots__ = ["attempt", "epoch", "member_of_epoch", "node_id"]
+    ATTEMPT_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    MEMBER_OF_EPOCH_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    attempt: int
+    epoch: int
+    member_of_epoch: int
+    node_id: int
+    def __init__(self, node_id: _Optional[int] = ..., attempt: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., epoch: _Optional[int] = ...) -> None: ...
+
+class RecoverClusterResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "registry_id", "revision"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    registry_id: str
+    revision: int
+    def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+
 class RegisterNodeRequest(_message.Message):
-    __slots__ = ["capabilities", "client_version", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "unready"]
+    __slots__ = ["capabilities", "client_version", "exclusive", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "unready", "waited_ms"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -312,6 +336,7 @@ class RegisterNodeRequest(_message.Message):
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
     CLIENT_VERSION_FIELD_NUMBER: _ClassVar[int]
+    EXCLUSIVE_FIELD_NUMBER: _ClassVar[int]
     HAS_DISK_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     IP_ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -323,8 +348,10 @@ class RegisterNodeRequest(_message.Message):
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
     UNREADY_FIELD_NUMBER: _ClassVar[int]
+    WAITED_MS_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
     client_version: str
+    exclusive: bool
     has_disk: bool
     incarnation: int
     ip_address: str
@@ -336,7 +363,8 @@ class RegisterNodeRequest(_message.Message):
     nodes_limit: int
     port: int
     unready: bool
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ..., client_version: _Optional[str] = ...) -> None: ...
+    waited_ms: int
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ..., client_version: _Optional[str] = ..., exclusive: bool = ..., waited_ms: _Optional[int] = ...) -> None: ...
 
 class RegisterNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "heartbeat_interval_ms", "is_bootstrap", "leader", "message", "node_id", "node_timeout_ms", "nodes", "registry_id", "registry_version", "revision", "status", "term"]

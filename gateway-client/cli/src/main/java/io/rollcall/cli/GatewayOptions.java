@@ -99,6 +99,10 @@ final class GatewayOptions {
         return credentials != null || certificate != null;
     }
 
+    void setDefaultCredentials(Path directory) {
+        credentials = hasCredentials() ? credentials : directory;
+    }
+
     Optional<String> serverName() {
         return Optional.ofNullable(serverName);
     }

@@ -48,6 +48,7 @@ public final class Main {
     static {
         COMMANDS.put("enroll", EnrollCommand.class);
         COMMANDS.put("run", RunCommand.class);
+        COMMANDS.put("volume", VolumeCommand.class);
         COMMANDS.put("register", RegisterCommand.class);
         COMMANDS.put("doctor", DoctorCommand.class);
         COMMANDS.put("status", StatusCommand.class);

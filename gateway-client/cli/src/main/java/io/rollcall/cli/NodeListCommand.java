@@ -5,6 +5,7 @@ import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.client.Stats;
+import io.rollcall.text.Consequences;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -126,13 +127,12 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
         }
     }
 
+    /** Never advises a reset, because only the gateway knows whether members have disks. */
     private static String remedy(JsonNode status) {
-        String reset =
-                "run 'rollcall cluster reset " + text(status, "namespace") + " --force --reason TEXT' with admin.json.";
         return text(status, "bootstrap_policy").equals("once")
-                ? "Start the members that have the cluster's data. If that data is lost, " + reset
-                        + " If the cluster keeps its state only in memory, set its bootstrap policy to when-empty."
+                ? "First " + Consequences.INSTEAD_OF_A_RESET
+                        + ". If the cluster keeps its state only in memory, set its bootstrap policy to when-empty."
                 : "A waiting node creates a new cluster, unless the members have disks or are still running."
-                        + " Its log states the time left. If the cluster is gone, " + reset;
+                        + " Its log states the time left, and how to end the wait.";
     }
 }

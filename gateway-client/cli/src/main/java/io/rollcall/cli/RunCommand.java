@@ -2,17 +2,19 @@ package io.rollcall.cli;
 
 import io.rollcall.cli.supervisor.LocalAddress;
 import io.rollcall.cli.supervisor.LocalNode;
+import io.rollcall.cli.supervisor.MemberOptions;
 import io.rollcall.cli.supervisor.MemberSupervisor;
 import io.rollcall.cli.supervisor.Recipe;
+import io.rollcall.cli.supervisor.ServiceManager;
 import io.rollcall.cli.supervisor.ServiceSupervisor;
 import io.rollcall.cli.supervisor.Volume;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentFailures;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.process.StopSignal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ final class RunCommand extends GatewayCommand {
             paramLabel = "CMD",
             required = true,
             description =
-                    "Shell command that exits with 0 while the server works. It may print 'leader TERM' or 'quorum lost'.")
+                    "Shell command that exits with 0 while the server works. It may print 'cluster ID', 'leader TERM' or 'quorum lost'.")
     private String check = "";
 
     @Option(
@@ -64,7 +66,7 @@ final class RunCommand extends GatewayCommand {
             description = "Existing directory. The server uses DIR/data. The volume remembers the node's host.")
     private @Nullable Path volume;
 
-    @Option(names = "--adopt", description = "Accepts existing data as the namespace's cluster.")
+    @Option(names = "--adopt", description = "Accepts the data of a running cluster that was formed without Rollcall.")
     private boolean mayAdopt;
 
     @Option(
@@ -98,6 +100,7 @@ final class RunCommand extends GatewayCommand {
             description = "Time for a clean stop, after which the server is killed. Default: 2m.")
     private long stopTimeout = 120;
 
+    private final ServiceManager manager = new ServiceManager(this::log);
     private String lastMessage = "";
 
     @Override
@@ -114,53 +117,73 @@ final class RunCommand extends GatewayCommand {
                 Duration.ofSeconds(checkInterval),
                 Duration.ofSeconds(checkTimeout),
                 Duration.ofSeconds(stopTimeout));
-        try {
-            return StopSignal.run(() -> supervise(recipe), recipe.stopTimeout());
-        } catch (IOException | UncheckedIOException e) {
-            String reason = e instanceof FileSystemException ? e.toString() : e.getMessage();
-            output.error("cannot use the volume: " + reason, ExitCode.WRITE_FAILED, "write_failed");
-            return ExitCode.WRITE_FAILED;
-        }
+        manager.ignoreRoutineSignals();
+        return VolumeCommand.reportingFailure(
+                output, () -> StopSignal.run(() -> supervise(recipe), recipe.stopTimeout()));
     }
 
     private int supervise(Recipe recipe) throws IOException, InterruptedException {
-        try (Volume locked = volume == null ? null : new Volume(volume)) {
-            if (locked != null) {
-                locked.validate(mayAdopt);
-            }
-            enroll(recipe.checkInterval());
-            try (GatewayClient client = gateway.open()) {
-                String host = options.host().isPresent()
-                        ? options.host().get()
-                        : LocalAddress.await(client, locked, recipe.checkInterval(), this::log);
-                LocalNode node = new LocalNode(client, options.describe(host, this::log), this::log);
-                if (locked == null) {
-                    new ServiceSupervisor(node, recipe).run();
-                } else {
-                    new MemberSupervisor(node, recipe, locked, members).run();
-                }
+        try (Volume locked = volume == null ? null : new Volume(volume);
+                GatewayClient client = connect(locked, recipe.checkInterval())) {
+            String host = options.host().isPresent()
+                    ? options.host().get()
+                    : LocalAddress.await(client, locked, recipe.checkInterval(), manager, this::log);
+            LocalNode node = new LocalNode(client, options.describe(host, this::log), manager, this::log);
+            if (locked == null) {
+                new ServiceSupervisor(node, recipe).run();
+            } else {
+                var setup = new MemberOptions(
+                        members,
+                        mayAdopt,
+                        locked.holds(gateway.files().key()),
+                        gateway.enrollment().isPresent());
+                new MemberSupervisor(node, recipe, locked, setup).run();
             }
         }
         return ExitCode.OK;
     }
 
-    /** A node that is already enrolled continues after a failure, because it must be able to start without a gateway. */
+    private GatewayClient connect(@Nullable Volume locked, Duration retryDelay)
+            throws IOException, InterruptedException {
+        if (locked != null) {
+            locked.requireStartable(mayAdopt);
+        }
+        try {
+            enroll(retryDelay);
+            return gateway.open();
+        } catch (EnrollmentException e) {
+            Optional<EnrollmentState> enrolled = gateway.enrollment().flatMap(Enrollment::state);
+            if (locked != null && enrolled.isPresent() && EnrollmentFailures.locksOut(e)) {
+                throw locked.lockOut(
+                        enrolled.get().namespace() + "/" + enrolled.get().identity());
+            }
+            throw e;
+        }
+    }
+
+    /** An enrolled node continues after any failure that is not final, because the gateway may be down or restored. */
     private void enroll(Duration retryDelay) throws InterruptedException {
         String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");
         boolean isEnrolled = gateway.enrollment().isPresent();
-        while (!token.isBlank()) {
+        while (!token.isBlank() || (isEnrolled && volume != null)) {
             try {
-                Enrollment.in(gateway.directory(), isEnrolled ? VERIFY_TIMEOUT : gateway.timeout())
-                        .enroll(token);
+                Enrollment enrollment =
+                        Enrollment.in(gateway.directory(), isEnrolled ? VERIFY_TIMEOUT : gateway.timeout());
+                if (token.isBlank()) {
+                    enrollment.verify();
+                } else {
+                    enrollment.enroll(token);
+                }
                 return;
             } catch (EnrollmentException e) {
-                if (isEnrolled) {
+                if (isEnrolled && !EnrollmentFailures.locksOut(e)) {
                     log("cannot verify the enrollment: " + e.getMessage());
                     return;
                 } else if (!e.isTransient()) {
                     throw e;
                 }
                 log("waiting to enroll: " + e.getMessage());
+                manager.reportStarted();
                 Thread.sleep(retryDelay.toMillis());
             }
         }

@@ -2,15 +2,13 @@ package io.rollcall.client;
 
 import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.concurrent.Waiter;
-import io.rollcall.client.internal.connection.ReplyObserver;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.internal.session.EpochRequester;
 import io.rollcall.client.internal.session.MemberReports;
+import io.rollcall.client.internal.session.MemberSession;
 import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.client.internal.session.StartFinder;
-import io.rollcall.client.internal.watch.WatchLoop;
 import java.io.UncheckedIOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,16 +49,14 @@ public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
 
     private final int nodeId;
-    private final RetryingCalls calls;
+    private final MemberSession session;
     private final @Nullable EpochFile epochFile;
     private final Waiter waiter;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final SessionLoop loop;
     private final MemberReports reports;
     private final EpochRequester requester;
-    private final WatchLoop watchLoop;
     private final ClusterWatch watch;
-    private final ReplyObserver observer;
     private final Consumer<ClusterMember> onClose;
 
     /** Serializes the writes to the epoch file and to the fields below. Background threads never acquire this lock. */
@@ -87,51 +83,32 @@ public final class ClusterMember implements AutoCloseable {
         }
         Optional<EpochFile.Content> content = Optional.ofNullable(epochFile).flatMap(EpochFile::read);
         this.nodeId = nodeId;
-        this.calls = calls;
         this.epochFile = epochFile;
         this.onClose = onClose;
         this.waiter = new Waiter("node " + nodeId);
-        this.loop = client.newLoop(description, listener, new SystemScheduler(), new SecureRandom());
-        this.reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
+        this.session = new MemberSession(client, description, epochFile != null, listener);
+        this.loop = session.loop();
+        this.reports = session.reports();
         this.requester = new EpochRequester(calls, loop, new SystemScheduler());
-        this.observer = (revision, reply) -> loop.onRevision(revision);
-        loop.setHasDisk(epochFile != null);
         content.ifPresent(this::remember);
-        this.watchLoop = new WatchLoop(calls, new SystemScheduler(), new SecureRandom());
-        this.watch = new ClusterWatch(watchLoop, this::onView, watchLoop::close);
+        this.watch = new ClusterWatch(session.watch(), this::onView, () -> {});
     }
 
     private void onView(ClusterView view) {
-        loop.onView(view);
-        reports.onView(view, nodeId);
         requester.onView(view);
-        onChange(Optional.of(view));
+        onChange();
     }
 
     void register() {
-        calls.addObserver(observer);
-        watchLoop.start();
-        loop.startJoining(() -> {
-            reports.sendSoon();
-            onChange(view());
-            if (state().isTerminal()) {
-                ended.countDown();
-                watchLoop.close();
-            }
-        });
+        session.start(this::onChange);
     }
 
-    /** Called whenever the session or the view has changed, because either may be the first to do so. */
-    private void onChange(Optional<ClusterView> view) {
-        Optional<Registration> registration = loop.latest();
-        if (registration.isPresent()
-                && view.isPresent()
-                && loop.outage().isEmpty()
-                && StartFinder.isOutdated(registration.get(), view.get())) {
-            loop.sendHeartbeatSoon(); // The response states why the session has ended.
-        }
+    private void onChange() {
         requester.onChange();
         waiter.wakeUp();
+        if (state().isTerminal()) {
+            ended.countDown();
+        }
     }
 
     private void remember(EpochFile.Content content) {
@@ -165,7 +142,7 @@ public final class ClusterMember implements AutoCloseable {
      * session. The listener must return quickly, because the member needs the next view to start and to check its reports.
      */
     public ClusterWatch watch(WatchListener listener) {
-        return new ClusterWatch(watchLoop, listener, () -> {});
+        return new ClusterWatch(session.watch(), listener, () -> {});
     }
 
     /**
@@ -437,9 +414,7 @@ public final class ClusterMember implements AutoCloseable {
      */
     @Override
     public void close() {
-        calls.removeObserver(observer);
-        loop.closeAndLeave();
-        reports.close();
+        session.close();
         requester.close();
         watch.close();
         waiter.wakeUp();

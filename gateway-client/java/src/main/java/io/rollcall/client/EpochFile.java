@@ -66,22 +66,6 @@ public final class EpochFile {
     }
 
     /**
-     * Records that existing storage belongs to a ready member, for a cluster that was formed without Rollcall. A gateway
-     * without a confirmed bootstrap adopts that cluster when the node joins (B7).
-     *
-     * @param epoch the namespace's current epoch, at least 1
-     * @throws IllegalArgumentException if the epoch is invalid, or the file already records one
-     * @throws UncheckedIOException if the file cannot be written
-     */
-    public void adopt(long epoch) {
-        if (epoch < 1 || read().isPresent()) {
-            throw new IllegalArgumentException(
-                    "cannot adopt epoch " + epoch + " (expected: 1 or more, and no " + file + ")");
-        }
-        write(new Content(epoch, State.READY));
-    }
-
-    /**
      * Makes the node a new node. Call this method only after the storage itself has been deleted.
      *
      * @throws UncheckedIOException if the file cannot be deleted

@@ -210,11 +210,6 @@ public final class GatewayClient implements AutoCloseable {
      *     one (E6)
      */
     public ClusterMember join(NodeDescription description, EpochFile epochFile, SessionListener listener) {
-        if (identity.isEphemeral()) {
-            throw new IllegalStateException(
-                    "node " + requireNodeId() + " is ephemeral, but a member with a disk must keep"
-                            + " its id; enroll an empty credentials directory with a join token that is not ephemeral");
-        }
         return startMember(description, epochFile, listener);
     }
 
@@ -322,7 +317,7 @@ public final class GatewayClient implements AutoCloseable {
      * client certificate is renewed, the client reconnects, and open streams fail with UNAVAILABLE.
      */
     public Channel channel() {
-        return new GatewayChannel(calls);
+        return new GatewayChannel(calls, identity);
     }
 
     /**

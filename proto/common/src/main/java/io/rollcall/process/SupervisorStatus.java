@@ -10,12 +10,14 @@ import java.util.Optional;
  * does not apply is empty. A node can publish any text, so readers must not trust the values.
  *
  * @param cluster identifies the cluster that the node's data belongs to
+ * @param serverCluster the ID that the server itself has for that cluster
  * @param members the ids that a recovery waits for, such as {@code 1,2,3}
  * @param role the role in which the running server was started
  * @param offer the stopped server's part in a recovery
  * @param waitingFor completes the sentence "The server is stopped, and the node is waiting for"
  */
-public record SupervisorStatus(String cluster, String members, String role, String offer, String waitingFor) {
+public record SupervisorStatus(
+        String cluster, String serverCluster, String members, String role, String offer, String waitingFor) {
     /** The start of all metadata keys of the status. */
     public static final String PREFIX = "rollcall.";
 
@@ -26,6 +28,7 @@ public record SupervisorStatus(String cluster, String members, String role, Stri
     public static SupervisorStatus of(Map<String, String> metadata) {
         return new SupervisorStatus(
                 metadata.getOrDefault(PREFIX + "cluster", ""),
+                metadata.getOrDefault(PREFIX + "server-cluster", ""),
                 metadata.getOrDefault(PREFIX + "members", ""),
                 metadata.getOrDefault(ROLE_KEY, ""),
                 metadata.getOrDefault(PREFIX + "offer", ""),
@@ -42,8 +45,12 @@ public record SupervisorStatus(String cluster, String members, String role, Stri
     /** Returns a copy of the metadata that also holds this status. */
     public Map<String, String> addTo(Map<String, String> metadata) {
         Map<String, String> all = new HashMap<>();
-        Map.of("cluster", cluster, "members", members, "role", role, "offer", offer, "waiting-for", waitingFor)
-                .forEach((key, value) -> all.put(PREFIX + key, value));
+        all.put(PREFIX + "cluster", cluster);
+        all.put(PREFIX + "server-cluster", serverCluster);
+        all.put(PREFIX + "members", members);
+        all.put(ROLE_KEY, role);
+        all.put(PREFIX + "offer", offer);
+        all.put(PREFIX + "waiting-for", waitingFor);
         all.values().removeIf(String::isEmpty);
         all.putAll(metadata);
         return all;

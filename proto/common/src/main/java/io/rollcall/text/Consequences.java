@@ -12,6 +12,9 @@ public final class Consequences {
     public static final String OF_EVICTION =
             "An evicted node is no longer listed, but keeps its credentials and can register again. To prevent that, revoke it instead.";
 
+    public static final String INSTEAD_OF_A_RESET =
+            "start the members that have the cluster's data; if they use 'rollcall run' and too few are left, read 'rollcall volume recover --help'";
+
     public static final List<String> OF_CLEARING_THE_LEADER = List.of(
             "The next leader report is accepted with any term or without one, even if it is outdated.",
             "The cluster keeps running in its epoch, but has no listed leader until a node reports one. A torchrun job restarts its workers.",
@@ -68,6 +71,7 @@ public final class Consequences {
         List<String> sentences = new ArrayList<>(List.of(
                 "The next node that registers bootstraps a new cluster in epoch " + (epoch + 1) + ".",
                 "Members of the old cluster are refused until they leave it, even if they are stopped now. Data that the old cluster committed may be lost.",
+                "To keep that data, do not reset the cluster, but " + INSTEAD_OF_A_RESET + ".",
                 "The leader and term are cleared. This cannot be undone."));
         if (running > 0) {
             sentences.add((running == 1 ? "1 node is" : running + " nodes are")

@@ -128,7 +128,7 @@ final class ReadinessRules {
                         "joining nodes are waiting for " + wait.waitingFor(),
                         node.joinedAt(),
                         outlook(wait),
-                        wait.remedy(namespace))));
+                        wait.remedy(namespace, state.bootstrap()))));
     }
 
     private Optional<Node> longestWaiting() {
@@ -141,8 +141,7 @@ final class ReadinessRules {
 
     private boolean isStalled() {
         return state.bootstrap().confirmed()
-                ? state.readyNodes()
-                        .noneMatch(node -> node.role() == NodeRole.MEMBER && node.status() == NodeStatus.ACTIVE)
+                ? state.activeMembers().findAny().isEmpty()
                 : state.joiningBootstrapNode()
                         .filter(node -> node.status() == NodeStatus.SUSPECTED)
                         .isPresent();
@@ -154,7 +153,7 @@ final class ReadinessRules {
         }
         String advice = EpochWait.in(state, policy)
                 .map(wait -> "the node is waiting for " + wait.waitingFor() + "; " + outlook(wait) + "; "
-                        + wait.remedy(namespace))
+                        + wait.remedy(namespace, state.bootstrap()))
                 .orElse("all members have left, so a waiting node can request the next epoch immediately");
         if (!state.bootstrap().confirmed()) {
             String subject = state.joiningBootstrapNode()

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs the check command during one run of the server, and interprets the results. */
 final class HealthCheck {
@@ -17,10 +18,12 @@ final class HealthCheck {
     private static final int FAILURES_PER_LOG_LINE = 10;
     private static final Duration STARTUP_INTERVAL = Duration.ofSeconds(1);
     private static final Pattern LEADER = Pattern.compile("leader ([1-9][0-9]{0,17})");
+    private static final Pattern CLUSTER = Pattern.compile("cluster (" + Cluster.ID + ")");
 
     private final Recipe recipe;
     private final Consumer<String> log;
     private boolean hasPassed;
+    private String cluster = "";
     private long failures;
     private long lostQuorumReports;
     private OptionalLong leaderTerm = OptionalLong.empty();
@@ -38,6 +41,7 @@ final class HealthCheck {
     void run(Map<String, String> variables) throws InterruptedException {
         try {
             Subprocess.Result result = Subprocess.runHook(recipe.check(), variables, recipe.checkTimeout());
+            find(CLUSTER, result.lines()).findFirst().ifPresent(id -> cluster = id);
             if (result.status() == 0) {
                 recordSuccess(result.lines());
             } else {
@@ -55,11 +59,11 @@ final class HealthCheck {
         hasPassed = true;
         failures = 0;
         lostQuorumReports = 0;
-        leaderTerm = lines.stream()
-                .map(LEADER::matcher)
-                .filter(Matcher::matches)
-                .mapToLong(leader -> Long.parseLong(leader.group(1)))
-                .findFirst();
+        leaderTerm = find(LEADER, lines).mapToLong(Long::parseLong).findFirst();
+    }
+
+    private static Stream<String> find(Pattern pattern, List<String> lines) {
+        return lines.stream().map(pattern::matcher).filter(Matcher::matches).map(match -> match.group(1));
     }
 
     private void recordFailure(String reason, boolean hasLostQuorum) {
@@ -76,13 +80,9 @@ final class HealthCheck {
         return hasPassed && failures < MAX_FAILURES;
     }
 
-    /** A broken check must not stop a working server, so only explicit reports count. */
-    boolean hasLostQuorum() {
-        return lostQuorumReports >= MAX_FAILURES;
-    }
-
-    /** Returns the term in which this server leads its cluster, or empty if it does not. */
-    OptionalLong leaderTerm() {
-        return isReady() ? leaderTerm : OptionalLong.empty();
+    /** A broken check must not stop a working server, so only explicit reports count as a lost quorum. */
+    Observation.Health health() {
+        OptionalLong term = isReady() ? leaderTerm : OptionalLong.empty();
+        return new Observation.Health(hasPassed, isReady(), lostQuorumReports >= MAX_FAILURES, cluster, term);
     }
 }

@@ -21,10 +21,16 @@ public final class LocalAddress {
      * @param volume null for a service, which needs only a route and starts even if the gateway is down
      * @throws GatewayException if the gateway refuses the node
      */
-    public static String await(GatewayClient client, @Nullable Volume volume, Duration retryDelay, Consumer<String> log)
+    public static String await(
+            GatewayClient client,
+            @Nullable Volume volume,
+            Duration retryDelay,
+            ServiceManager manager,
+            Consumer<String> log)
             throws IOException, InterruptedException {
-        String previous =
-                volume != null && volume.epochFile().epoch().isPresent() ? volume.read(Volume.Entry.HOST) : "";
+        String previous = volume != null && volume.state().phase() != VolumeState.Phase.NEW
+                ? volume.state().host()
+                : "";
         String waiting = previous.isEmpty()
                 ? "waiting for the gateway, because --address has no host: "
                 : "waiting for this machine to have the saved address " + previous + ", or for a host in --address: ";
@@ -49,6 +55,7 @@ public final class LocalAddress {
                 }
                 log.accept(waiting + e.getMessage());
             }
+            manager.reportStarted();
             Thread.sleep(retryDelay.toMillis());
         }
         log.accept("using the saved address " + previous);

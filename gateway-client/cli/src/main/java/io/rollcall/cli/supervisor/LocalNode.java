@@ -10,11 +10,18 @@ import java.util.function.Consumer;
  *
  * @param log prints a message. It is called from several threads.
  */
-public record LocalNode(GatewayClient client, NodeDescription description, Consumer<String> log) {
+public record LocalNode(
+        GatewayClient client, NodeDescription description, ServiceManager manager, Consumer<String> log) {
     public LocalNode {
+        nameOf(client);
+    }
+
+    /** Returns a text such as {@code orders/node/2}, and refuses credentials that are not a node's. */
+    static String nameOf(GatewayClient client) {
         if (client.nodeId().isEmpty()) {
             throw new IllegalArgumentException("the credentials belong to an operator or a reader (expected: a node)");
         }
+        return client.namespace() + "/node/" + client.nodeId().getAsInt();
     }
 
     int id() {

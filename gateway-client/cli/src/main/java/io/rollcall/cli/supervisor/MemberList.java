@@ -13,6 +13,10 @@ record MemberList(List<Integer> ids) {
         return ids.stream().filter(other -> other != id).toList();
     }
 
+    boolean admits(int id) {
+        return ids.isEmpty() || ids.contains(id);
+    }
+
     String text() {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }

@@ -1,153 +1,99 @@
 package io.rollcall.cli.supervisor;
 
-import io.rollcall.client.ClusterMember;
+import io.rollcall.cli.supervisor.Observation.Health;
+import io.rollcall.cli.supervisor.Observation.Session;
+import io.rollcall.cli.supervisor.VolumeState.Phase;
 import io.rollcall.client.ClusterStart;
-import io.rollcall.client.EpochEndedException;
-import io.rollcall.client.EpochFile;
-import io.rollcall.client.GatewayException;
+import io.rollcall.client.ClusterView;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.Registration;
 import io.rollcall.client.SessionState;
-import io.rollcall.process.SupervisorStatus;
-import java.time.Duration;
-import java.util.Objects;
+import io.rollcall.client.internal.session.ExclusiveClaim;
+import io.rollcall.client.internal.session.MemberReports;
+import io.rollcall.client.internal.session.MemberSession;
+import io.rollcall.client.internal.session.SessionLoop;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
-/** A member's session with the gateway. An outage makes no method fail, because the server must keep running (S1). */
-final class Membership implements AutoCloseable {
-    private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
-
+/** A member's session with the gateway. No method blocks or fails in an outage, because the server must keep running. */
+final class Membership {
     private final LocalNode node;
-    private final ClusterMember member;
-    private @Nullable ClusterStart start;
-    private boolean hasBeenReady;
+    private final MemberSession session;
+    private final ExclusiveClaim claim;
     private boolean hasReportedReady;
-    private volatile long incarnation;
-    private volatile @Nullable Subprocess unconfirmedBootstrap;
 
-    /** The cluster that this node was creating or joining has ended before the node was ready. */
-    static final class AbandonedException extends Exception {
-        private static final long serialVersionUID = 1;
-    }
-
-    Membership(LocalNode node, EpochFile epochFile, SupervisorStatus status) {
+    Membership(LocalNode node, Decision decision) {
         this.node = node;
-        this.hasBeenReady = epochFile.hasBeenReady();
-        this.member = node.client().join(describe(status), epochFile, new SessionEvents(node.log()) {
-            @Override
-            public void registered(Registration registration) {
-                incarnation = registration.incarnation();
-            }
-
-            @Override
-            public void outage(GatewayException cause) {
-                super.outage(cause);
-                killUnconfirmedBootstrap();
-            }
-        });
+        session = new MemberSession(node.client(), describe(decision), true, new SessionEvents(node.log()));
+        claim = session.loop().makeExclusive();
+        publish(decision);
+        session.start(() -> {});
     }
 
-    private NodeDescription describe(SupervisorStatus status) {
-        return node.description().metadata(status.addTo(node.description().metadata()));
+    private NodeDescription describe(Decision decision) {
+        return node.description()
+                .metadata(decision.status().addTo(node.description().metadata()));
     }
 
-    /** Returns the start, or empty while a new node has neither the grant nor a member to join. Never blocks. */
-    Optional<ClusterStart> start() throws InterruptedException, AbandonedException {
-        requireOpen();
-        try {
-            if (start == null) {
-                start = member.awaitStart(Duration.ZERO);
-            }
-            return Optional.of(start);
-        } catch (TimeoutException | EpochEndedException e) {
-            return Optional.empty(); // The next call reports an ended epoch.
-        }
-    }
-
-    void requireOpen() throws AbandonedException {
-        boolean hasEnded = start != null && member.hasEnded(start);
-        SessionState state = member.state();
-        if (!hasBeenReady && (state == SessionState.EPOCH_ENDED || (hasEnded && !state.isTerminal()))) {
-            throw new AbandonedException();
-        }
-        SessionEvents.requireOpen(state);
-    }
-
-    /** Returns the peers, or empty unless the node is connected and the view includes its registration. */
-    Optional<Peers> peers() {
-        return member.view()
-                .filter(view -> member.state() == SessionState.REGISTERED)
+    /** Returns the view, or empty unless the node is connected and the view includes its registration. */
+    Optional<ClusterView> view() {
+        SessionLoop loop = session.loop();
+        return session.view()
+                .filter(view -> loop.state() == SessionState.REGISTERED)
                 .filter(view -> view.find(node.id())
-                        .filter(self -> self.incarnation() == incarnation)
-                        .isPresent())
-                .map(view -> new Peers(node.id(), view));
+                        .filter(self -> self.incarnation() == loop.incarnation() && self.epoch() == view.epoch())
+                        .isPresent());
     }
 
-    /** Sends the status in the background if it has changed. A failure must not stop the server. */
-    void publish(SupervisorStatus status) {
+    /** Returns why there is no view. */
+    Session obstacle() {
+        SessionLoop loop = session.loop();
+        SessionState state = loop.state();
+        if (state == SessionState.EPOCH_ENDED) {
+            return Session.EPOCH_ENDED;
+        } else if (state.isTerminal()) {
+            return loop.isLockedOut() ? Session.LOCKED_OUT : Session.EVICTED;
+        } else if (claim.isContested()) {
+            return claim.isDuplicate() ? Session.DUPLICATE : Session.CONTESTED;
+        }
+        return Session.UNAVAILABLE;
+    }
+
+    /** Sends the status in the background if it has changed. */
+    void publish(Decision decision) {
+        // An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
+        if (decision.state().phase() != Phase.BOOTSTRAPPING) {
+            session.loop().setMemberOfEpoch(decision.state().cluster().epoch());
+        }
         try {
-            member.update(describe(status));
+            session.loop().update(describe(decision));
         } catch (IllegalArgumentException | IllegalStateException e) {
             node.log().accept("cannot publish the node's status: " + e.getMessage());
         }
     }
 
-    /**
-     * Kills the server if a heartbeat fails before the bootstrap is confirmed. The server already accepts writes, and
-     * another node receives the grant when the lease expires (B3).
-     */
-    void guardBootstrap(Subprocess server) {
-        unconfirmedBootstrap = server;
-        if (member.disconnectedSince().isPresent()) {
-            killUnconfirmedBootstrap();
-        }
-    }
-
-    private void killUnconfirmedBootstrap() {
-        Subprocess server = unconfirmedBootstrap;
-        if (server != null) {
-            node.log().accept("lost the gateway before the bootstrap was confirmed; killing the server");
-            server.kill();
-        }
-    }
-
     /** Reports the node's readiness, and whether it is the leader. */
-    void report(HealthCheck check) throws InterruptedException, AbandonedException {
-        hasReportedReady |= check.isReady();
-        if (!hasReportedReady) {
-            return;
+    void report(VolumeState state, Health health) {
+        MemberReports reports = session.reports();
+        if (health.isReady() && !hasReportedReady) {
+            boolean isBootstrap = state.phase() == Phase.BOOTSTRAPPING;
+            // The view shows the outcome.
+            var unused = reports.reportReady(
+                    new ClusterStart(state.cluster().epoch(), isBootstrap, false, List.of()), !isBootstrap);
+            hasReportedReady = true;
         }
-        try {
-            member.reportReady(Objects.requireNonNull(start), READY_TIMEOUT);
-        } catch (TimeoutException | EpochEndedException | IllegalStateException e) {
-            requireOpen();
-            return; // The client keeps sending the report.
-        }
-        unconfirmedBootstrap = null;
-        hasBeenReady = true;
-        member.setReady(check.isReady());
-        if (check.leaderTerm().isPresent()) {
-            member.reportLeader(node.id(), check.leaderTerm());
+        reports.setUnready(hasReportedReady && !health.isReady());
+        if (health.leaderTerm().isPresent()) {
+            reports.reportLeader(node.id(), health.leaderTerm());
         } else {
-            member.clearLeaderReport();
+            reports.withdrawLeader();
         }
-    }
-
-    /** Returns whether a ready report is on its way, which cannot be taken back yet. */
-    boolean isReportPending() {
-        return hasReportedReady && !hasBeenReady;
     }
 
     void reportStopping() {
-        if (hasReportedReady && hasBeenReady) {
-            member.setReady(false);
-        }
+        session.reports().setUnready(hasReportedReady);
     }
 
-    @Override
-    public void close() {
-        member.close();
+    void close() {
+        session.close();
     }
 }

@@ -6,75 +6,103 @@ import io.rollcall.client.NodeStatus;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.process.SupervisorStatus;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The cluster's nodes in one view of the namespace. Nodes that are not leader-eligible are left out. */
-record Peers(int self, ClusterView view) {
+/**
+ * The other nodes of the current epoch that hold a lease and are leader-eligible. Only those of the volume's cluster
+ * and within {@code --members} are ever passed to the server.
+ */
+record Peers(List<Peer> all) {
+    static final Peers NONE = new Peers(List.of());
+
     /** Keeps a list of addresses below Linux's limit for one environment variable, which is 128 KiB. */
     private static final int MAX_LISTED = 256;
 
-    /** Returns the nodes that hold a lease, including this one. */
-    List<Node> live() {
-        return view.nodes().values().stream()
-                .filter(node -> node.leaderEligible() && node.epoch() == view.epoch())
-                .toList();
+    /** @param isAdmitted whether {@code --members} includes the node, or is not set */
+    record Peer(Node node, SupervisorStatus status, Cluster cluster, boolean isAdmitted) {
+        int id() {
+            return node.id();
+        }
+
+        boolean isActive() {
+            return node.status() == NodeStatus.ACTIVE;
+        }
+
+        boolean isReady() {
+            return isActive() && !node.joining() && !node.unready();
+        }
+
+        /** A member that has started without the gateway can become ready before it publishes its role. */
+        boolean isRunning() {
+            return isReady() || (isActive() && !status.role().isEmpty());
+        }
+
+        boolean belongsTo(Cluster own) {
+            return !cluster.id().isEmpty() && !cluster.contradicts(own);
+        }
+
+        /** The gateway accepts only hosts without special characters. Check again, because scripts receive them. */
+        String address() {
+            return HostPort.text(Host.canonical(node.host()), node.port());
+        }
     }
 
-    /** Returns the other members that are ready. */
-    List<Node> ready() {
-        return view.readyMembers().stream().filter(node -> node.id() != self).toList();
-    }
-
-    /** Returns what the other nodes have published, without the suspected ones. */
-    Map<Integer, SupervisorStatus> statuses() {
-        return live().stream()
-                .filter(node -> node.id() != self && node.status() == NodeStatus.ACTIVE)
-                .collect(Collectors.toMap(Node::id, node -> SupervisorStatus.of(node.metadata())));
-    }
-
-    /** Returns the ID of the ready members' cluster, or an empty string if it is unknown. */
-    String cluster() {
-        return ready().stream()
-                .map(node -> SupervisorStatus.of(node.metadata()).cluster())
-                .max(String::compareTo)
-                .orElse("");
-    }
-
-    /** Returns what must happen before a node of the given cluster may start, or empty if nothing must. */
-    Optional<String> findConflict(String cluster) {
-        List<Integer> readyIds = ready().stream().map(Node::id).toList();
-        for (Map.Entry<Integer, SupervisorStatus> other : statuses().entrySet()) {
-            // A member that has started without the gateway becomes ready before it publishes its role.
-            boolean isRunning = !other.getValue().role().isEmpty() || readyIds.contains(other.getKey());
-            if (!isRunning && other.getValue().offer().isEmpty()) {
-                continue; // That node cannot start either, so its mistake must not block the members.
-            }
-            String otherCluster = other.getValue().cluster();
-            // A state transfer from that cluster would overwrite this node's data.
-            if (!cluster.isEmpty() && !otherCluster.isEmpty() && !cluster.equals(otherCluster)) {
-                return Optional.of("node " + other.getKey() + " to stop, because it belongs to another cluster");
-            }
-            if (MemberList.omits(other.getValue().members(), self)) {
-                return Optional.of("node " + other.getKey() + " to include node " + self + " in its --members");
+    static Peers in(ClusterView view, int self, MemberList members) {
+        List<Peer> all = new ArrayList<>();
+        for (Node node : view.allNodes().values()) {
+            if (node.id() != self && node.isLive() && node.leaderEligible() && node.epoch() == view.epoch()) {
+                SupervisorStatus status = SupervisorStatus.of(node.metadata());
+                boolean isValid = Cluster.ID.matcher(status.cluster()).matches()
+                        && Cluster.ID.matcher(status.serverCluster()).matches();
+                Cluster cluster =
+                        isValid ? new Cluster(node.epoch(), status.cluster(), status.serverCluster()) : Cluster.NONE;
+                all.add(new Peer(node, status, cluster, members.admits(node.id())));
             }
         }
-        return Optional.empty();
+        return new Peers(all);
     }
 
-    /** Formats nodes as {@code ID=HOST:PORT,...}, followed by those entries of an earlier list that have other ids. */
-    static String format(List<Node> nodes, String earlier) {
-        Map<String, String> entries = new LinkedHashMap<>();
-        // The gateway accepts only hosts without special characters. Check again, because scripts receive them.
-        Stream<String> current =
-                nodes.stream().map(node -> node.id() + "=" + HostPort.text(Host.canonical(node.host()), node.port()));
-        Stream.concat(current, Stream.of(earlier.split(",")))
-                .filter(entry -> entry.contains("="))
-                .forEach(entry -> entries.putIfAbsent(entry.substring(0, entry.indexOf('=')), entry));
-        return entries.values().stream().limit(MAX_LISTED).collect(Collectors.joining(","));
+    /** Returns the members of a cluster, or those of any cluster for {@link Cluster#NONE}. */
+    Stream<Peer> members(Cluster own) {
+        return all.stream().filter(peer -> peer.isAdmitted() && peer.belongsTo(own));
+    }
+
+    List<Peer> ready(Cluster own) {
+        return members(own).filter(Peer::isReady).toList();
+    }
+
+    /** Also returns the joining nodes whose cluster is not published yet, because they may have begun to join. */
+    Stream<Peer> membersAndCandidates(Cluster own) {
+        return Stream.concat(
+                members(own),
+                all.stream()
+                        .filter(peer -> peer.isAdmitted()
+                                && peer.node().joining()
+                                && peer.cluster().id().isEmpty()));
+    }
+
+    /** Returns the nodes that can block a start. One that cannot start either must not block the members. */
+    Stream<Peer> participants() {
+        return all.stream()
+                .filter(peer -> peer.isAdmitted() && peer.isActive())
+                .filter(peer -> peer.isRunning() || !peer.status().offer().isEmpty());
+    }
+
+    /** Returns what a recovery must consider. A node of this cluster outside the list may have the latest writes. */
+    Map<Integer, SupervisorStatus> statuses(Cluster own) {
+        return all.stream()
+                .filter(peer ->
+                        peer.isActive() && (peer.isAdmitted() || (!own.id().isEmpty() && peer.belongsTo(own))))
+                .collect(Collectors.toMap(Peer::id, Peer::status));
+    }
+
+    static SortedMap<Integer, String> addresses(Stream<Peer> peers) {
+        return new TreeMap<>(peers.limit(MAX_LISTED).collect(Collectors.toMap(Peer::id, Peer::address)));
     }
 }

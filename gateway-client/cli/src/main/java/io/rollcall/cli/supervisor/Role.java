@@ -2,7 +2,7 @@ package io.rollcall.cli.supervisor;
 
 import java.util.Locale;
 
-/** How the server must start. Only {@link #BOOTSTRAP} and {@link #RECOVER} permit it to form a cluster alone. */
+/** How the server must start. In the roles {@link #JOIN} and {@link #RESTART}, it must not form a cluster alone. */
 enum Role {
     /** Create the cluster in an empty directory. */
     BOOTSTRAP,
@@ -11,7 +11,9 @@ enum Role {
     /** Continue as a member, from the data. */
     RESTART,
     /** Form the cluster again from the data, which is the most advanced of all members. */
-    RECOVER;
+    RECOVER,
+    /** Form a cluster of this member alone from the data, whichever members that names, as an operator has decided. */
+    FORCE;
 
     String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -6,7 +6,7 @@ import io.rollcall.client.SessionState;
 import java.util.function.Consumer;
 
 /** Logs the outages of a session, and turns its end into the supervisor's exit. */
-class SessionEvents implements SessionListener {
+final class SessionEvents implements SessionListener {
     private final Consumer<String> log;
 
     SessionEvents(Consumer<String> log) {
@@ -31,13 +31,9 @@ class SessionEvents implements SessionListener {
     static void requireOpen(SessionState state) {
         if (state.isTerminal()) {
             throw SupervisorException.refused(
-                    switch (state) {
-                        case REPLACED -> "another process has registered as this node; give each its own credentials";
-                        case EPOCH_ENDED ->
-                            "the namespace was reset, so this node's cluster has ended. Its data is kept;"
-                                    + " to join the current cluster, start with an empty volume";
-                        default -> "this node was evicted or revoked";
-                    });
+                    state == SessionState.REPLACED
+                            ? "another process has registered as this node; give each its own credentials"
+                            : "this node was evicted or revoked");
         }
     }
 }

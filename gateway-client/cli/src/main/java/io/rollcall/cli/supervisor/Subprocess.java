@@ -56,8 +56,10 @@ final class Subprocess {
 
     /** Undoes the changes of the launcher and the JVM to the environment and the signals. See {@code bin/rollcall}. */
     private static ProcessBuilder prepare(List<String> command, Map<String, String> variables) {
-        Stream<String> wrapper = System.getenv().getOrDefault("ROLLCALL_WRAPPER", "").lines();
-        var builder = new ProcessBuilder(Stream.concat(wrapper, command.stream()).toList());
+        Stream<String> wrapper =
+                System.getenv().getOrDefault("ROLLCALL_WRAPPER", "").lines();
+        var builder =
+                new ProcessBuilder(Stream.concat(wrapper, command.stream()).toList());
         Map<String, String> environment = builder.environment();
         System.getenv().forEach((name, saved) -> {
             if (name.startsWith(SAVED)) {
@@ -87,7 +89,8 @@ final class Subprocess {
             throws IOException, InterruptedException {
         Subprocess hook;
         try {
-            hook = new Subprocess(prepare(List.of("/bin/sh", "-c", command), variables).start());
+            hook = new Subprocess(
+                    prepare(List.of("/bin/sh", "-c", command), variables).start());
         } catch (IOException | OutOfMemoryError e) { // The JVM throws the error if it cannot create a thread.
             return new Result(CANNOT_EXECUTE, List.of(e.toString()));
         }
@@ -125,7 +128,8 @@ final class Subprocess {
     /** Waits for the given time, and fails if the server exits. A removed etcd member exits with status 0. */
     void requireRunningFor(Duration time) throws InterruptedException {
         if (process.waitFor(time.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw SupervisorException.failed("the server exited with status " + process.exitValue());
+            throw SupervisorException.exited(
+                    process.exitValue(), "the server exited with status " + process.exitValue());
         }
     }
 

@@ -4,6 +4,9 @@ package io.rollcall.cli.supervisor;
 public final class SupervisorException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    /** The exit status with which a recipe refuses to start, from {@code sysexits.h}. */
+    private static final int EX_CONFIG = 78;
+
     private final boolean needsOperator;
 
     private SupervisorException(String message, boolean needsOperator) {
@@ -14,6 +17,10 @@ public final class SupervisorException extends RuntimeException {
     /** Returns a failure after which the service manager should start the supervisor again. */
     static SupervisorException failed(String message) {
         return new SupervisorException(message, false);
+    }
+
+    static SupervisorException exited(int status, String message) {
+        return new SupervisorException(message, status == EX_CONFIG);
     }
 
     static SupervisorException refused(String message) {

@@ -1,33 +1,45 @@
 package io.rollcall.cli.supervisor;
 
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.rollcall.client.EpochFile;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.rollcall.cli.supervisor.VolumeState.Mark;
+import io.rollcall.cli.supervisor.VolumeState.Phase;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.internal.session.ClusterRecovery;
 import io.rollcall.file.DurableFiles;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A member's directory, which one supervisor locks. The supervisor's files are outside the server's directory, because
+ * A member's directory, which one process locks. The supervisor's files are outside the server's directory, because
  * a state transfer deletes unknown files there.
  *
  * <pre>
  *   data/               the server's directory
- *   data.abandoned-N/   data of a cluster that ended before this node was ready
- *   rollcall-epoch      see {@link EpochFile}
- *   rollcall-*          the lock, and one file for each {@link Entry}
+ *   data.abandoned-N/   data that was moved aside
+ *   rollcall-state      the {@link VolumeState}, which is replaced atomically
+ *   rollcall-lock       the lock, which also names the server's process
+ *   rollcall-*          the recipe's own files
  * </pre>
  */
 public final class Volume implements AutoCloseable {
@@ -35,123 +47,185 @@ public final class Volume implements AutoCloseable {
     private static final int MAX_ABANDONED = 5;
 
     private static final Pattern EXPECTED_NAME =
-            Pattern.compile("data|data\\.abandoned-\\d|rollcall-.*|credentials|lost\\+found|\\..*");
+            Pattern.compile("data|data\\.abandoned-\\d+|rollcall-.*|credentials|lost\\+found|\\..*");
+
+    /** Refuses unknown and missing fields, because any of them may forbid a start. */
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .build();
 
     private final Path root;
+    private final Path stateFile;
     private final FileChannel lock;
+    private VolumeState state;
 
-    /** A durable value, which is empty until it is written. */
-    enum Entry {
-        /** A random ID. An epoch does not identify the cluster, because a reinstalled gateway repeats epochs. */
-        CLUSTER,
-        /** The host that this member last advertised; see {@link LocalAddress}. */
-        HOST,
-        /** The other members' last known addresses. */
-        PEERS,
-        /** Set before the node waits for a {@link Recovery} or for a conflict to end, until it is ready again. */
-        BLOCKED,
-        /** The process ID and the start time of the server. */
-        SERVER,
-        /** Set from an adoption until the node is ready, or stops its server for a recovery. */
-        ADOPTING
-    }
-
-    /** Does not create the directory, because a disk that is not mounted must not count as a lost disk. */
+    /**
+     * Does not create the directory, because a disk that is not mounted must not count as a lost disk.
+     *
+     * @throws SupervisorException if the directory is in use, or is not a volume
+     */
     public Volume(Path directory) throws IOException {
         root = directory.toAbsolutePath().normalize();
+        stateFile = root.resolve("rollcall-state");
         if (!Files.isDirectory(root) || !Files.isWritable(root)) {
             throw new IOException(root + " is not a directory that this user can write to; create or mount it first");
         }
-        lock = FileChannel.open(root.resolve("rollcall-lock"), CREATE, WRITE);
-        if (lock.tryLock() == null) {
+        lock = FileChannel.open(root.resolve("rollcall-lock"), CREATE, READ, WRITE);
+        try {
+            requireUnused();
+            state = read();
+        } catch (IOException | RuntimeException e) {
             lock.close();
-            throw SupervisorException.refused("another 'rollcall run' is using the volume " + root);
+            throw e;
         }
     }
 
-    /** Refuses a volume on which the server cannot start safely. */
-    public void validate(boolean mayAdopt) throws IOException {
-        String server = read(Entry.SERVER);
+    private void requireUnused() throws IOException {
+        if (lock.tryLock() == null) {
+            throw SupervisorException.refused("another 'rollcall run' is using the volume " + root + "; stop it first");
+        }
+        // Closing any other descriptor of this file would release the lock.
+        String server = new String(Channels.newInputStream(lock).readAllBytes(), StandardCharsets.UTF_8);
         if (ProcessHandle.allProcesses().anyMatch(process -> describe(process).equals(server))) {
             throw SupervisorException.failed("the server of an earlier run is still running (" + server + "); stop it");
         }
+    }
+
+    private VolumeState read() throws IOException {
         if (Files.isSymbolicLink(data())) {
             throw SupervisorException.refused(data() + " is a symbolic link; move the directory itself there");
         }
-        if (epochFile().epoch().isPresent()) {
-            return;
+        try {
+            return Files.notExists(stateFile)
+                    ? VolumeState.EMPTY
+                    : JSON.readValue(Files.readAllBytes(stateFile), VolumeState.class);
+        } catch (JsonProcessingException e) {
+            throw SupervisorException.refused(stateFile + " is damaged or from a newer release ("
+                    + e.getOriginalMessage() + "). If it is damaged, delete it, and read 'rollcall volume --help'");
         }
+    }
+
+    /** Refuses a volume on which no server may start, so that no join token is spent on it. */
+    public void requireStartable(boolean mayAdopt) throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             for (Path file : files.toList()) {
-                if (!EXPECTED_NAME.matcher(file.getFileName().toString()).matches()) {
+                if (state.phase() == Phase.NEW
+                        && !EXPECTED_NAME.matcher(file.getFileName().toString()).matches()) {
                     throw SupervisorException.refused("unexpected file " + file
                             + "; use an empty volume, or move the server's files into " + data() + " and pass --adopt");
                 }
             }
         }
-        if (hasData() != mayAdopt) {
-            throw SupervisorException.refused(
-                    mayAdopt
-                            ? "--adopt is set, but " + data() + " is empty; move the server's files there"
-                            : data()
-                                    + " holds data of unknown origin; if it is this namespace's cluster, pass --adopt");
+        MemberRules.findRefusal(state, hasData(), mayAdopt).ifPresent(reason -> {
+            throw SupervisorException.refused(reason);
+        });
+    }
+
+    /** Records that the gateway has refused this node's key as replaced or revoked, and returns the refusal to throw. */
+    public SupervisorException lockOut(String node) throws IOException {
+        VolumeState lockedOut = state.usedBy(node, state.host()).in(Phase.LOCKED_OUT);
+        if (state.owner().equals(node)) {
+            store(lockedOut);
         }
+        return SupervisorException.refused(
+                MemberRules.findRefusal(lockedOut, true, false).orElseThrow());
+    }
+
+    /**
+     * Opens a new epoch, and marks the volume so that its server forms the cluster alone (S4). After a crash between
+     * these steps, the volume is refused like all others of its epoch.
+     *
+     * @param endedEpoch the epoch to end, or 0 for that of the volume
+     * @return the new epoch
+     */
+    public long recover(GatewayClient client, long endedEpoch) throws IOException {
+        String node = LocalNode.nameOf(client);
+        if (!state.isOwnedBy(node)) {
+            throw SupervisorException.refused(MemberRules.describeOtherOwner(state, node));
+        } else if (!hasData() || (state.phase() != Phase.NEW && !state.phase().keepsData())) {
+            throw SupervisorException.refused(
+                    data() + " is empty, or its node has never been ready; use another member,"
+                            + " or run 'rollcall volume rejoin' and restore a backup there");
+        }
+        long own = state.cluster().epoch();
+        long epoch = ClusterRecovery.openEpoch(client, own, endedEpoch == 0 ? own : endedEpoch);
+        store(VolumeState.EMPTY
+                .usedBy(node, state.host())
+                .in(Phase.FORCING, new Cluster(epoch, UUID.randomUUID().toString(), "")));
+        return epoch;
+    }
+
+    /** Makes the node a new one, and returns where its data is now. After a crash in between, repeat the call. */
+    public Optional<Path> rejoin() throws IOException {
+        Optional<Path> moved = moveDataAside(Integer.MAX_VALUE);
+        store(VolumeState.EMPTY.with(Mark.EMPTIED, true));
+        return moved;
+    }
+
+    void abandonData(Consumer<String> log) throws IOException {
+        moveDataAside(MAX_ABANDONED).ifPresent(target -> log.accept("moved the data to " + target));
+    }
+
+    private Optional<Path> moveDataAside(int maxCopies) throws IOException {
+        if (!hasData()) {
+            return Optional.empty();
+        }
+        Path target = IntStream.rangeClosed(1, maxCopies)
+                .mapToObj(number -> root.resolve("data.abandoned-" + number))
+                .filter(Files::notExists)
+                .findFirst()
+                .orElseThrow(() -> SupervisorException.refused("the first start has failed repeatedly; correct the"
+                        + " error in the server's log, and move " + data() + ".abandoned-* elsewhere"));
+        try {
+            Files.move(data(), target, StandardCopyOption.ATOMIC_MOVE);
+        } catch (FileSystemException e) {
+            throw new IOException(e.getMessage() + "; if that is a mount point, move its contents elsewhere first", e);
+        }
+        DurableFiles.forceDirectory(root);
+        return Optional.of(target);
+    }
+
+    VolumeState state() {
+        return state;
+    }
+
+    /** Replaces the state atomically and durably, unless it is unchanged. */
+    void store(VolumeState next) throws IOException {
+        if (!next.equals(state)) {
+            DurableFiles.write(stateFile, JSON.writeValueAsBytes(next));
+            state = next;
+        }
+    }
+
+    /** Returns whether an existing file is on this volume. */
+    public boolean holds(Path file) throws IOException {
+        return file.toRealPath().startsWith(root.toRealPath());
     }
 
     Path data() {
         return root.resolve("data");
     }
 
-    EpochFile epochFile() {
-        return EpochFile.in(root);
-    }
-
-    /** Creates the server's directory if it is missing, and returns whether it holds anything. */
     boolean hasData() throws IOException {
-        Files.createDirectories(
-                data(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        try (Stream<Path> files = Files.list(data())) {
+        try (Stream<Path> files = Files.notExists(data()) ? Stream.empty() : Files.list(data())) {
             return files.anyMatch(file -> !file.endsWith("lost+found"));
         }
     }
 
-    /** Makes the node a new one, and keeps its data under another name. A crash in between repeats the call. */
-    void abandon(Consumer<String> log) throws IOException {
-        if (hasData()) {
-            Path target = IntStream.rangeClosed(1, MAX_ABANDONED)
-                    .mapToObj(number -> root.resolve("data.abandoned-" + number))
-                    .filter(Files::notExists)
-                    .findFirst()
-                    .orElseThrow(() -> SupervisorException.refused("the first start has failed repeatedly; correct the"
-                            + " error in the server's log, and delete " + data() + ".abandoned-*"));
-            Files.move(data(), target, StandardCopyOption.ATOMIC_MOVE);
-            log.accept("the cluster ended before this node was ready; moved its data to " + target);
-        }
-        epochFile().delete();
+    void createData() throws IOException {
+        Files.createDirectories(
+                data(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     void recordServer(ProcessHandle server) throws IOException {
-        write(Entry.SERVER, describe(server));
+        lock.truncate(lock.write(StandardCharsets.UTF_8.encode(describe(server)), 0));
     }
 
     private static String describe(ProcessHandle process) {
         return "process " + process.pid() + ", started at "
                 + process.info().startInstant().orElse(Instant.EPOCH);
-    }
-
-    String read(Entry entry) throws IOException {
-        return Files.notExists(file(entry)) ? "" : Files.readString(file(entry)).strip();
-    }
-
-    /** Replaces the value atomically and durably, unless it is unchanged. */
-    void write(Entry entry, String value) throws IOException {
-        if (!value.equals(read(entry))) {
-            DurableFiles.write(file(entry), value.getBytes(StandardCharsets.UTF_8));
-        }
-    }
-
-    private Path file(Entry entry) {
-        return root.resolve("rollcall-" + entry.name().toLowerCase(Locale.ROOT));
     }
 
     @Override

@@ -170,6 +170,7 @@ public final class GatewayFixture implements AutoCloseable {
                             node.role(),
                             BootstrapPolicy.ONCE,
                             leaseTiming,
+                            false,
                             false)))
                     .toList()
                     .forEach(CompletableFuture::join);

@@ -93,6 +93,7 @@ public final class GatewayService implements BindableService {
                 .unary(GatewayServiceGrpc.getRegisterNodeMethod(), registry::registerNode)
                 .plain(GatewayServiceGrpc.getReportReadyMethod(), asyncUnaryCall(registry::reportReady))
                 .plain(GatewayServiceGrpc.getRequestEpochMethod(), asyncUnaryCall(registry::requestEpoch))
+                .plain(GatewayServiceGrpc.getRecoverClusterMethod(), asyncUnaryCall(registry::recoverCluster))
                 .plain(GatewayServiceGrpc.getRemoveNodeMethod(), asyncUnaryCall(registry::removeNode))
                 .unary(GatewayServiceGrpc.getGetNodesMethod(), registry::getNodes)
                 .plain(GatewayServiceGrpc.getGetStatsMethod(), asyncUnaryCall(registry::getStats))

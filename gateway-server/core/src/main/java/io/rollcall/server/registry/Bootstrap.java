@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   granted   → confirmed:  likewise, which voids the grant
  *   confirmed → open:       under when-empty, a node waits and the cluster is gone, which starts the next epoch
  *   any       → open:       an operator resets the bootstrap state, which starts the next epoch
+ *   any       → confirmed:  a member forms the cluster again from its data, in a later epoch
  * </pre>
  *
  * @param epoch the number of this bootstrap attempt, starting at 1

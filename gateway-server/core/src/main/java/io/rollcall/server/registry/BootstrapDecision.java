@@ -82,15 +82,19 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
 
     /** Refuses a member of any cluster other than the confirmed one, and a member of an epoch that has ended (B7). */
     static void checkEpoch(long memberOfEpoch, Bootstrap current) {
-        long max = Math.max(MAX_ADOPTED_EPOCH, current.epoch());
-        if (memberOfEpoch > max) {
-            throw Refusal.BAD_FIELD.because("member_of_epoch: " + memberOfEpoch + " (expected: 0 to " + max + ")");
-        }
+        checkRange(memberOfEpoch, current);
         requireNotEnded(memberOfEpoch, current);
         if (current.confirmed() && memberOfEpoch > current.epoch()) {
             throw Refusal.EPOCH_UNKNOWN.because("member_of_epoch: " + memberOfEpoch
                     + ", but the gateway has recorded another cluster, in epoch " + current.epoch()
                     + "; check that the node uses the right namespace, and that the gateway has not lost its data");
+        }
+    }
+
+    static void checkRange(long memberOfEpoch, Bootstrap current) {
+        long max = Math.max(MAX_ADOPTED_EPOCH, current.epoch());
+        if (memberOfEpoch > max) {
+            throw Refusal.BAD_FIELD.because("member_of_epoch: " + memberOfEpoch + " (expected: 0 to " + max + ")");
         }
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.text.Consequences;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -98,8 +99,11 @@ public record EpochWait(
         return new EpochWait(Kind.RESET, waitingFor, null, List.of());
     }
 
-    /** Returns how an operator can end the wait. */
-    public String remedy(NamespaceName namespace) {
+    /** Returns how an operator can end the wait. A reset would lock out the members that have the epoch's data. */
+    public String remedy(NamespaceName namespace, Bootstrap bootstrap) {
+        if (bootstrap.hasDisks()) {
+            return Consequences.INSTEAD_OF_A_RESET;
+        }
         String advice = leaseHolder == null
                 ? "if the cluster is gone, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'"
                 : "if that node is gone for good, run 'rollcall node evict " + namespace + " " + leaseHolder.id() + "'";

@@ -203,6 +203,11 @@ public record NamespaceState(
         return liveNodes().filter(this::isReady);
     }
 
+    /** Returns the ready, leader-eligible nodes that are not suspected. */
+    public Stream<Node> activeMembers() {
+        return readyNodes().filter(node -> node.role() == NodeRole.MEMBER && node.status() == NodeStatus.ACTIVE);
+    }
+
     /** Returns whether the cluster of the current epoch was bootstrapped, but no member holds a lease (B4). */
     public boolean isClusterGone() {
         return bootstrap.confirmed() && liveMembers().findAny().isEmpty();

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param now the wall-clock time, for display
  * @param timing the timing of a new session. A repeated registration keeps the session's timing (T1)
  * @param hasDisk whether the node keeps its cluster's state on disk
+ * @param isExclusive whether an active session of the node is kept, and the registration is refused instead (S3)
  */
 public record RegisterNode(
         NodeId id,
@@ -35,7 +36,8 @@ public record RegisterNode(
         NodeRole role,
         BootstrapPolicy policy,
         LeaseTiming timing,
-        boolean hasDisk)
+        boolean hasDisk,
+        boolean isExclusive)
         implements Command<RegisterNode.Registration> {
 
     /**
@@ -95,6 +97,9 @@ public record RegisterNode(
                     "leader_ineligible: cannot change during a session; register with a new incarnation");
         }
         BootstrapDecision.checkEpoch(memberOfEpoch, before.bootstrap());
+        if (isExclusive && repeated.isEmpty()) {
+            existing.ifPresent(other -> checkReplaceable(other, before));
+        }
         // If the epoch has changed since a session registered, a repeated registration is its first one in the new
         // epoch (B5). Otherwise the client would take the new epoch from the reply, and never register in it.
         if (repeated.isPresent() && repeated.get().epoch() == before.bootstrap().epoch()) {
@@ -166,6 +171,15 @@ public record RegisterNode(
             throw Refusal.SESSION_ENDED.because("incarnation: this session has ended ("
                     + reason.name().toLowerCase(Locale.ROOT) + "); register with a new incarnation");
         });
+    }
+
+    /** A session of an earlier epoch is not protected, because its own process has to replace it (B5). */
+    private void checkReplaceable(Node other, NamespaceState state) {
+        if (other.status() == NodeStatus.ACTIVE
+                && other.epoch() == state.bootstrap().epoch()) {
+            throw Refusal.NODE_ID_IN_USE.because("node " + id + " has an active session at "
+                    + other.details().host());
+        }
     }
 
     private void checkNodeQuotas(NamespaceState state) {

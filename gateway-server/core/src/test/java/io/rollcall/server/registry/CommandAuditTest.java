@@ -29,6 +29,7 @@ class CommandAuditTest {
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
                 TestSettings.TIMING,
+                false,
                 false);
         assertThat(registration.name()).isEqualTo("RegisterNode");
         assertThat(registration.parameters()).isEqualTo(Map.of("node", 3, "incarnation", 33L, "member_of_epoch", 2L));

@@ -42,6 +42,7 @@ class DecisionTest {
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
                             TestSettings.TIMING,
+                            false,
                             false)
                     .decide(draft);
             state = draft.state();
@@ -113,6 +114,7 @@ class DecisionTest {
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
                         TestSettings.TIMING,
+                        false,
                         false));
         for (Command<?> command : commands) {
             Decision whole = Decision.of(

@@ -45,6 +45,7 @@ interface ModelCommand {
                         NodeRole.of(isJoining, isEligible),
                         isWhenEmpty ? BootstrapPolicy.WHEN_EMPTY : BootstrapPolicy.ONCE,
                         TestSettings.TIMING,
+                        false,
                         false));
                 return (registration.isNew() ? "registered" : "updated")
                         + (registration.isBootstrapNode() ? ", bootstrap" : ", join");

@@ -82,6 +82,7 @@ class NamespaceRegistryTest {
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
                         TestSettings.TIMING,
+                        false,
                         false));
     }
 
@@ -135,6 +136,7 @@ class NamespaceRegistryTest {
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
                 TestSettings.TIMING,
+                false,
                 false);
     }
 

@@ -32,6 +32,7 @@ class NodeQueryTest {
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
                             TestSettings.TIMING,
+                            false,
                             false)
                     .decide(draft);
             state = draft.state();

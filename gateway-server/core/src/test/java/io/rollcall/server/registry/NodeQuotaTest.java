@@ -46,6 +46,7 @@ class NodeQuotaTest {
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
                 TestSettings.TIMING,
+                false,
                 false));
     }
 

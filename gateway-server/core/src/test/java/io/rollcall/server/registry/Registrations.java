@@ -36,6 +36,7 @@ public final class Registrations {
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
                         TestSettings.TIMING,
+                        false,
                         false))
                 .join()
                 .isBootstrapNode();
@@ -58,6 +59,7 @@ public final class Registrations {
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
                 timing,
+                false,
                 false);
     }
 
@@ -87,6 +89,7 @@ public final class Registrations {
                                 NodeRole.MEMBER,
                                 BootstrapPolicy.ONCE,
                                 TestSettings.TIMING,
+                                false,
                                 false))
                 .join()
                 .isBootstrapNode();
@@ -113,6 +116,7 @@ public final class Registrations {
                                         NodeRole.MEMBER,
                                         BootstrapPolicy.ONCE,
                                         TestSettings.TIMING,
+                                        false,
                                         false),
                                 Refusal.RATE_EXCEEDED.because("write rate exceeded"),
                                 RegisterNode.Registration::isIncarnationOnly))

@@ -71,6 +71,7 @@ public class RegistryLincheckTest {
                     NodeRole.MEMBER,
                     BootstrapPolicy.ONCE,
                     TestSettings.TIMING,
+                    false,
                     false));
             return (registration.isNew() ? "registered" : "updated")
                     + (registration.isBootstrapNode() ? ", bootstrap" : ", join");

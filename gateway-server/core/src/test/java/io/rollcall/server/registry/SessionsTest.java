@@ -85,6 +85,7 @@ class SessionsTest {
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
                         TestSettings.TIMING,
+                        false,
                         false))
                 .isIncarnationOnly();
     }

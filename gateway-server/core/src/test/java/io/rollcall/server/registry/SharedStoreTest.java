@@ -112,6 +112,7 @@ class SharedStoreTest {
                                 NodeRole.MEMBER,
                                 BootstrapPolicy.ONCE,
                                 TestSettings.TIMING,
+                                false,
                                 false));
     }
 
@@ -147,6 +148,7 @@ class SharedStoreTest {
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
                             TestSettings.TIMING,
+                            false,
                             false)
                     .decide(draft);
             entries.addAll(draft.entries());

@@ -64,7 +64,8 @@ public final class SynchronousNamespace {
                 role,
                 policy,
                 timing,
-                hasDisk));
+                hasDisk,
+                false));
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
@@ -159,6 +160,7 @@ public final class SynchronousNamespace {
                 role,
                 BootstrapPolicy.ONCE,
                 timing,
-                hasDisk));
+                hasDisk,
+                false));
     }
 }

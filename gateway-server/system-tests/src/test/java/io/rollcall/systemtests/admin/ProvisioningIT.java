@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AdminCli;
@@ -179,7 +180,8 @@ class ProvisioningIT {
                     .isEqualTo(1);
             assertReason(admin, "cluster reset " + name + " --reason x", 1, "NODES_RUNNING");
 
-            String advice = new EpochWait(EpochWait.Kind.RESET, "", null, List.of()).remedy(new NamespaceName(name));
+            String advice = new EpochWait(EpochWait.Kind.RESET, "", null, List.of())
+                    .remedy(new NamespaceName(name), new Bootstrap(1, null, true));
             assertThat(admin.ok(advice.replaceFirst(".*'rollcall ([^']*)'.*", "$1 --yes"))
                             .out())
                     .startsWith("epoch 2 started");

@@ -165,7 +165,10 @@ class DebianPackageIT {
         assertThat(host.path(ENABLED_UNIT)).isSymbolicLink();
 
         sh("dpkg --remove rollcall");
-        assertThat(takeSystemctlCalls()).containsExactly("stop rollcall-gateway.service rollcall-etcd.service rollcall-galera.service rollcall-mongodb.service", "--system daemon-reload");
+        assertThat(takeSystemctlCalls())
+                .containsExactly(
+                        "stop rollcall-gateway.service rollcall-etcd.service rollcall-galera.service rollcall-mongodb.service",
+                        "--system daemon-reload");
 
         assertThat(sh("dpkg --purge rollcall")).doesNotContain("Keeping");
         assertThat(sh("find /etc /var/lib -name '*rollcall*'")).isEmpty();
@@ -184,7 +187,8 @@ class DebianPackageIT {
                         "/usr/share/doc/rollcall/copyright");
         // This command exits with 0 even if it reports a misspelled setting.
         assertThat(sh("systemd-analyze verify --man=no " + UNIT)).isEmpty();
-        assertThat(sh("systemd-analyze verify --man=no /lib/systemd/system/rollcall-*")).isEmpty();
+        assertThat(sh("systemd-analyze verify --man=no /lib/systemd/system/rollcall-*"))
+                .isEmpty();
         for (String program : List.of("rollcall", "rollcall-gateway")) {
             assertThat(host.run("nobody:nogroup", List.of(PATH), program, "--version"))
                     .contains(Distribution.VERSION);

@@ -52,8 +52,6 @@ class PublicApiIT {
         # Each language has its own TLS and gRPC types.
         PeerTls.keyManager PeerTls.trustManager PeerTls.sslContext PeerTls.onlyNode GatewayClient.channel
         PeerTls.client_context PeerTls.server_context PeerTls.grpc_channel PeerTls.grpc_server
-        # The supervisor, which takes over existing clusters, is written in Java.
-        EpochFile.adopt
         """;
 
     private static final List<Class<?>> TYPES = new ClassFileImporter()

@@ -76,7 +76,7 @@ class RemoteNodeIT {
                 member.awaitText("serving at " + second.address());
                 assertThat(member.terminate()).isZero();
             }
-            assertThat(volume.resolve("rollcall-host")).hasContent(second.address());
+            assertThat(volume.resolve("rollcall-state")).content().contains("\"host\":\"" + second.address() + "\"");
         }
     }
 

@@ -69,7 +69,7 @@ class RunCommandIT {
 
         Run awaitReady() {
             awaitLog("the check passed");
-            await().until(EpochFile.in(home.resolve("volume"))::hasBeenReady);
+            awaitMember(home);
             return this;
         }
 
@@ -117,6 +117,17 @@ class RunCommandIT {
         }
         operator.close();
         gateway.close();
+    }
+
+    private static void awaitMember(Path home) {
+        await().untilAsserted(() ->
+                assertThat(home.resolve("volume/rollcall-state")).content().contains("MEMBER"));
+    }
+
+    private Path editState(int id, String field, String value) throws IOException {
+        Path file = home(id).resolve("volume/rollcall-state");
+        return Files.writeString(
+                file, Files.readString(file).replaceFirst("(\"" + field + "\":\")[^\"]*", "$1" + value));
     }
 
     private Path home(int id) throws IOException {
@@ -177,7 +188,8 @@ class RunCommandIT {
 
         Path misplaced = Files.createFile(home(1).resolve("volume/ibdata1"));
         member(1).assertExits(1, "unexpected file " + misplaced);
-        Files.move(misplaced, home(1).resolve("volume/data/ibdata1"));
+        Files.move(
+                misplaced, Files.createDirectory(home(1).resolve("volume/data")).resolve("ibdata1"));
         member(1).assertExits(1, "holds data of unknown origin");
         assertThat(operator.stats().bootstrapInitiated()).isFalse();
 
@@ -188,7 +200,9 @@ class RunCommandIT {
     @Test
     void s1_anAddressWithoutAHost_comesFromTheVolume_orElseFromTheRoute() throws Exception {
         String down = "--target=127.0.0.1:1";
-        Path host = Files.writeString(home(1).resolve("volume/rollcall-host"), "127.0.0.8"); // Not a member yet.
+        Path state = Files.writeString(home(1).resolve("volume/rollcall-state"), """
+                {"owner": "alpha/node/1", "phase": "NEW", "cluster": {"epoch": 0, "id": "", "server_id": ""},
+                 "marks": [], "host": "127.0.0.8", "peers": {}}""");
         member(1, "--address=:7001", down)
                 .awaitLog("because --address has no host")
                 .stop();
@@ -197,7 +211,7 @@ class RunCommandIT {
                 .awaitLog("cannot reach this node at the loopback address")
                 .stop();
         assertThat(home(1).resolve("started")).content().contains("ROLLCALL_HOST=127.0.0.1\n");
-        assertThat(host).hasContent("127.0.0.1");
+        assertThat(state).content().contains("127.0.0.1");
 
         member(1, "--address=127.0.0.9:7001").awaitLog("starting node").stop();
         member(1, "--address=:7001", down)
@@ -205,11 +219,11 @@ class RunCommandIT {
                 .stop();
 
         for (String elsewhere : List.of("203.0.113.77", "2001:db8::77", "db.example.org")) {
-            Files.writeString(host, elsewhere);
+            editState(1, "host", elsewhere);
             member(1, "--address=:7001")
                     .awaitLog("the route to the gateway has only a loopback address")
                     .stop();
-            assertThat(host).hasContent(elsewhere);
+            assertThat(state).content().contains(elsewhere);
         }
         assertThat(new Run(2, List.of("--address=:7002", down)).server())
                 .as("a service")
@@ -325,12 +339,12 @@ class RunCommandIT {
         await().until(() -> operator.leader().term() == 4);
 
         operator.evict(2);
-        two.assertExits(1, "evicted or revoked");
+        two.assertExits(1, "was evicted");
         operator.resetBootstrap("a test", true, operator.stats().revision().epoch());
-        one.assertExits(1, "the namespace was reset");
+        one.assertExits(1, "has ended this node's cluster");
         assertThat(List.of(one.server(), two.server())).allMatch(Optional::isEmpty);
 
-        member(1).assertExits(1, "the namespace was reset");
+        member(1).assertExits(1, "has ended this node's cluster");
         assertThat(home(1).resolve("started")).doesNotExist();
         assertThat(home(1).resolve("volume/data/rows")).exists();
     }
@@ -358,7 +372,7 @@ class RunCommandIT {
     @Tag("long")
     void s1_aBootstrapNode_keepsItsData_ifOnlyTheReplyToItsReportWasLost() throws Exception {
         member(1).awaitReady().stop();
-        Files.writeString(home(1).resolve("volume/rollcall-epoch"), "epoch=1 state=bootstrapping");
+        editState(1, "phase", "BOOTSTRAPPING");
 
         member(1).awaitLog("in the role restart").awaitReady();
     }
@@ -383,7 +397,7 @@ class RunCommandIT {
     void s1_aMember_doesNotJoinAnotherCluster_whoseReadyMemberHasNotPublishedItsRole() throws Exception {
         member(1).awaitReady().stop();
         EpochFile epochFile = EpochFile.in(home(2));
-        epochFile.adopt(1);
+        Files.writeString(epochFile.path(), "epoch=1 state=ready");
         NodeDescription description =
                 NodeDescription.of("127.0.0.1", 7002).metadata(Map.of("rollcall.cluster", "another"));
         try (GatewayClient two = GatewayClient.builder()
@@ -425,7 +439,7 @@ class RunCommandIT {
         String[] arguments = arguments(1, List.of("--volume=" + home(1).resolve("volume")));
         try (ChildProcess first =
                 ChildProcess.rollcall(List.of(), List.of(), Map.of("ROLLCALL_JOIN_TOKEN", " "), arguments)) {
-            await().until(EpochFile.in(home(1).resolve("volume"))::hasBeenReady);
+            awaitMember(home(1));
             assertThat(home(1).resolve("started")).content().doesNotContain("ROLLCALL_JOIN_TOKEN");
             member(1).assertExits(1, "another 'rollcall run' is using the volume");
             assertThat(first.isAlive()).isTrue();

@@ -155,6 +155,10 @@ final class ChangeDescriber {
             return Clause.ofCluster((method.equals("RequestEpoch") ? "had no ready member left and " : "")
                     + "began waiting for a bootstrap node in " + epoch);
         }
+        if (method.equals("RecoverCluster")) {
+            return Clause.ofNode(
+                    fields.get("bootstrap_node"), "began to form the cluster again from its data, in " + epoch);
+        }
         return isConfirmed
                 ? Clause.ofCluster("was bootstrapped in " + epoch)
                 : Clause.ofNode(fields.get("bootstrap_node"), "was chosen as the bootstrap node for " + epoch);

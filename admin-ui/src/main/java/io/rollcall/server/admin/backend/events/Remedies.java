@@ -67,7 +67,10 @@ public final class Remedies {
                 "a node may act only on itself, and a reader may only read; use operator credentials to manage other nodes";
             case BAD_FIELD, BAD_MESSAGE -> "correct the request field that the error message names";
             case SESSION_ENDED -> "register the node again with a new incarnation";
-            case NODES_RUNNING -> "stop the nodes before you remove them or reset their cluster";
+            case NODES_RUNNING -> "check that the request was intended; it succeeds only after the nodes have stopped";
+            case NODE_ID_IN_USE -> "wait; after a crash, the node registers once its previous session is suspected";
+            case DUPLICATE_NODE ->
+                "find the machine that has a copy of this node's volume, and delete the copy's credentials";
             case EPOCH_MISMATCH -> "the cluster was already reset; check the current epoch";
             case TOO_MANY_NODES -> "stop or evict unused nodes, or raise quota-nodes";
             case EPOCH_ENDED ->
@@ -159,7 +162,7 @@ public final class Remedies {
                 "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
                         + " namespace's Settings tab";
             case NOT_ENROLLED, KEY_EXPIRED -> "if the caller should have access, enroll it again with a new join token";
-            case KEY_IN_USE, IDENTITY_IN_USE ->
+            case KEY_IN_USE, KEY_REPLACED, IDENTITY_IN_USE ->
                 "if the caller should have access, enroll it with a new join token and an empty credentials directory";
             case IDENTITY_REVOKED ->
                 "if the caller should regain access, remove its identity on the namespace's Nodes tab, and enroll"

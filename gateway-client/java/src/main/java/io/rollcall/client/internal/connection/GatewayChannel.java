@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
+import io.rollcall.client.internal.credentials.SpiffeId;
 
 /**
  * A gRPC channel for gateway RPCs that {@link GatewayClient} does not expose as methods. Each call is sent to the
@@ -18,14 +19,20 @@ import io.rollcall.client.GatewayException;
  */
 public final class GatewayChannel extends Channel {
     private final RetryingCalls calls;
+    private final SpiffeId identity;
 
-    public GatewayChannel(RetryingCalls calls) {
+    public GatewayChannel(RetryingCalls calls, SpiffeId identity) {
         this.calls = calls;
+        this.identity = identity;
     }
 
     /** Gives Rollcall's own code access to the calls that the API does not offer. */
     public static RetryingCalls callsOf(GatewayClient client) {
         return ((GatewayChannel) client.channel()).calls;
+    }
+
+    public static SpiffeId identityOf(GatewayClient client) {
+        return ((GatewayChannel) client.channel()).identity;
     }
 
     @Override

@@ -44,8 +44,7 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
         if (obstacle.isPresent()) {
             // The node port refuses an expired certificate without checking whether it is also revoked.
             boolean isRevoked = ConnectionFault.provesRevocation(failure)
-                    || (obstacle.get() instanceof EnrollmentException e
-                            && e.reason().equals("identity_revoked"));
+                    || (obstacle.get() instanceof EnrollmentException e && EnrollmentFailures.locksOut(e));
             return Optional.of(new ConnectionFault(
                     refusal + ", and their renewal failed: " + obstacle.get().getMessage(),
                     !isRevoked && obstacle.get() instanceof EnrollmentException e && e.isTransient(),

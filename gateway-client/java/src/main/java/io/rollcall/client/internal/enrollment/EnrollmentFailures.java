@@ -3,7 +3,7 @@ package io.rollcall.client.internal.enrollment;
 import io.rollcall.client.EnrollmentException;
 
 /** The reasons of an {@link EnrollmentException} that the client detects itself. */
-final class EnrollmentFailures {
+public final class EnrollmentFailures {
     static final String UNREACHABLE = "unreachable";
     static final String WRONG_PORT = "wrong_port";
     static final String UNTRUSTED_SERVER = "untrusted_server";
@@ -14,6 +14,11 @@ final class EnrollmentFailures {
     static final String DIRECTORY_UNWRITABLE = "directory_unwritable";
 
     private EnrollmentFailures() {}
+
+    /** Returns whether the gateway has recorded the key as revoked or replaced, so that it never works again. */
+    public static boolean locksOut(EnrollmentException failure) {
+        return failure.reason().equals("identity_revoked") || failure.reason().equals("key_replaced");
+    }
 
     /** Creates an exception for a failure that persists until someone fixes its cause. */
     static EnrollmentException permanent(String reason, String message) {

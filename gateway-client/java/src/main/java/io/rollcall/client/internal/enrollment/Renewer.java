@@ -91,7 +91,9 @@ public final class Renewer implements Renewal {
                 renewal.accept(List.of());
                 reload();
             } catch (EnrollmentException e) {
-                if (!isValid && !(e.isTransient() && state().isUsable())) {
+                // A restored gateway may not know the key, which must not keep a member from starting (S1).
+                boolean isInconclusive = e.isTransient() || e.reason().equals("not_enrolled");
+                if (!isValid && !(isInconclusive && state().isUsable())) {
                     throw e;
                 }
                 recordFailure(e);

@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *   REGISTERED → REJOINING    a heartbeat returns not_found with the reason EXPIRED, UNKNOWN or RESET
  *   REJOINING  → REGISTERED   the node registers again, with a new session id (incarnation)
  *   REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch; the loop stops
- *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
+ *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops,
+ *                             unless the session is exclusive and registers again instead
  *   REGISTERED → EVICTED      a heartbeat returns not_found with the reason REMOVED; the loop stops
  *   (any)      → EVICTED      the gateway refuses the node's current certificate as revoked; the loop stops
  * </pre>
@@ -70,6 +71,7 @@ public final class SessionLoop {
     private final RandomGenerator random;
     private final Backoff backoff;
     private final LongBackoff longBackoff;
+    private final ExclusiveClaim claim = new ExclusiveClaim();
 
     private volatile SessionState state = SessionState.REJOINING;
     private volatile @Nullable Registration registration;
@@ -78,6 +80,8 @@ public final class SessionLoop {
     private volatile boolean isJoining;
     private volatile boolean isUnready;
     private volatile boolean hasDisk;
+    private volatile boolean isExclusive;
+    private volatile boolean isLockedOut;
 
     /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
     private volatile long connectedSince;
@@ -180,6 +184,7 @@ public final class SessionLoop {
                 endWithEpoch();
             } else if (isRevoked(e, stamps)) {
                 log.error("Node {} was revoked: {}", nodeId, e.getMessage());
+                isLockedOut = true;
                 end(SessionState.EVICTED);
             } else if (!state.isTerminal()) {
 
@@ -344,7 +349,13 @@ public final class SessionLoop {
 
     private void handleNotFound(HeartbeatResponse reply) {
         switch (reply.getEnded()) {
-            case SESSION_END_REPLACED -> end(SessionState.REPLACED);
+            case SESSION_END_REPLACED -> {
+                if (isExclusive) {
+                    registerAgain();
+                } else {
+                    end(SessionState.REPLACED);
+                }
+            }
             case SESSION_END_REMOVED -> end(SessionState.EVICTED);
             // RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
             case SESSION_END_RESET -> {
@@ -392,6 +403,7 @@ public final class SessionLoop {
             return sendRegistration(timeout, details);
         } catch (GatewayException e) {
             if (Failures.hasCode(e, Status.Code.FAILED_PRECONDITION)
+                    && !ExclusiveClaim.isRefusedBy(e)
                     && !e.hasReason("EPOCH_ENDED")
                     && !e.hasReason("EPOCH_UNKNOWN")) {
                 return resolveInDoubt(e, timeout, details);
@@ -414,8 +426,10 @@ public final class SessionLoop {
         try {
             RegisterNodeResponse reply = calls.call(GatewayServiceGrpc.getRegisterNodeMethod(), request, timeout);
             updates.onAccepted(details);
+            claim.onAccepted();
             return Replies.registration(request.getIncarnation(), reply);
         } catch (GatewayException e) {
+            claim.onFailure(e, scheduler.nanoTime());
             if (updates.onFailure(details, e, interval())) {
                 notifier.updateRefused(e);
             }
@@ -434,7 +448,7 @@ public final class SessionLoop {
     private Registration resolveInDoubt(GatewayException refusal, Duration timeout, NodeDescription details) {
         HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
         SessionEnd cause = reply.getEnded();
-        if (cause == SessionEnd.SESSION_END_REPLACED
+        if ((cause == SessionEnd.SESSION_END_REPLACED && !isExclusive)
                 || cause == SessionEnd.SESSION_END_REMOVED
                 || (cause == SessionEnd.SESSION_END_RESET && memberOfEpoch != 0)) {
             handleNotFound(reply);
@@ -458,6 +472,8 @@ public final class SessionLoop {
                 .setUnready(isUnready && !joining)
                 .setLeaderIneligible(!isLeaderEligible)
                 .setHasDisk(hasDisk)
+                .setExclusive(isExclusive)
+                .setWaitedMs(claim.waitedMillis(scheduler.nanoTime()))
                 .setClientVersion(Version.current())
                 .build();
     }
@@ -593,6 +609,17 @@ public final class SessionLoop {
 
     public void setHasDisk(boolean value) {
         hasDisk = value;
+    }
+
+    /** Makes later registrations wait for an active session of this node, instead of replacing it. */
+    public ExclusiveClaim makeExclusive() {
+        isExclusive = true;
+        return claim;
+    }
+
+    /** Returns whether the session has ended because the node's key was revoked or replaced. */
+    public boolean isLockedOut() {
+        return isLockedOut;
     }
 
     boolean hasDisk() {

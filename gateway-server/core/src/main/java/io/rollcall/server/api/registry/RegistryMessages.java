@@ -121,7 +121,7 @@ public final class RegistryMessages {
                 wait.toProbe().forEach(member -> response.addToProbe(probeTarget(member)));
             }
             response.setWaitingFor(wait.waitingFor())
-                    .setRemedy(wait.remedy(namespace))
+                    .setRemedy(wait.remedy(namespace, result.state().bootstrap()))
                     .setTimeLeftMs(Math.max(0, left.toMillis()));
         });
         return response;

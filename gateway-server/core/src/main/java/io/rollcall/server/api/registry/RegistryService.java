@@ -24,6 +24,7 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RateLimitedCommand;
+import io.rollcall.server.registry.RecoverCluster;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
@@ -36,6 +37,8 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.GetStatsResponse;
+import io.rollcall.v1.RecoverClusterRequest;
+import io.rollcall.v1.RecoverClusterResponse;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.RemoveNodeRequest;
@@ -57,8 +60,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements RegisterNode, ReportReady, RequestEpoch, RemoveNode, GetNodes, GetStats and ResetBootstrap. The caller's
- * identity comes from the current gRPC context. Thread-safe.
+ * Implements RegisterNode, ReportReady, RequestEpoch, RecoverCluster, RemoveNode, GetNodes, GetStats and ResetBootstrap.
+ * The caller's identity comes from the current gRPC context. Thread-safe.
  */
 public final class RegistryService {
     private static final Logger log = LoggerFactory.getLogger(RegistryService.class);
@@ -126,6 +129,7 @@ public final class RegistryService {
                 request.getLeaderIneligible(),
                 request.getIncarnation(),
                 memberOfEpoch);
+        Duration waited = Duration.ofMillis(NodeFields.atLeast("waited_ms", request.getWaitedMs(), 0));
         long limit = request.hasNodesLimit()
                 ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
                 : Long.MAX_VALUE;
@@ -141,19 +145,25 @@ public final class RegistryService {
                         role,
                         quotas.bootstrapPolicy(namespace),
                         request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace),
-                        request.getHasDisk()),
+                        request.getHasDisk(),
+                        request.getExclusive()),
                 RegisterNode.Registration::isIncarnationOnly);
         NamespaceRegistry served = registry.of(namespace);
         Runnable release = quotas.budget()
                 .of(namespace)
                 .reserveRegistration(details, served.state().live(id));
         CompletableFuture<Renewed> registered = served.submit(CurrentCall.identity(), command)
-                .whenComplete((registration, failure) -> {
-                    release.run();
+                .exceptionallyCompose(failure -> {
                     if (failure instanceof RefusedException e && e.refusal() == Refusal.EPOCH_UNKNOWN) {
                         lostBranches.reportUnknownEpoch(namespace, memberOfEpoch, caller);
+                    } else if (failure instanceof RefusedException e
+                            && e.refusal() == Refusal.NODE_ID_IN_USE
+                            && renewer.wasRenewedWithin(namespace, id, waited)) {
+                        throw Refusal.DUPLICATE_NODE.because(e.getMessage() + ", which is sending heartbeats");
                     }
+                    return CompletableFuture.failedFuture(failure);
                 })
+                .whenComplete((registration, failure) -> release.run())
                 // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
                 .thenCompose(registration -> renewer.renewAsOwner(namespace, id, request.getIncarnation())
                         .thenApply(renewal -> requireLive(registration, renewal)));
@@ -228,10 +238,7 @@ public final class RegistryService {
         NamespaceName namespace = caller.namespace();
         Duration connected = Duration.ofMillis(NodeFields.atLeast("connected_ms", request.getConnectedMs(), 0));
         BootstrapPolicy policy = quotas.bootstrapPolicy(namespace);
-        // Even a request that changes nothing scans the nodes on the writer thread.
-        DeferredRefusal.current().ifPresent(refusal -> {
-            throw refusal;
-        });
+        requireWithinRate();
         RequestEpoch command = new RequestEpoch(
                 caller.node(), request.getIncarnation(), connected, request.getProbeId(), policy, clock.instant());
         Replies.send(
@@ -240,6 +247,25 @@ public final class RegistryService {
                 result -> envelope.stamp(messages.epochWait(namespace, result), result.state())
                         .build(),
                 listExecutor);
+    }
+
+    public void recoverCluster(RecoverClusterRequest request, StreamObserver<RecoverClusterResponse> reply) {
+        Caller.NodeCaller caller = CurrentCall.node();
+        long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
+        requireWithinRate();
+        var command = new RecoverCluster(
+                caller.node(), request.getAttempt(), memberOfEpoch, request.getEpoch(), clock.instant());
+        Replies.send(
+                reply, registry.of(caller.namespace()).submit(CurrentCall.identity(), command), state -> envelope.stamp(
+                                RecoverClusterResponse.newBuilder(), state)
+                        .build());
+    }
+
+    /** For a command that scans the nodes on the writer thread, even if it changes nothing. */
+    private static void requireWithinRate() {
+        DeferredRefusal.current().ifPresent(refusal -> {
+            throw refusal;
+        });
     }
 
     public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> reply) {

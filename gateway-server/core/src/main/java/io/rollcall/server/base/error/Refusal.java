@@ -39,9 +39,13 @@ public enum Refusal {
     BAD_MESSAGE(Code.INVALID_ARGUMENT),
     /** The session has ended. Register with a new incarnation, unless another process has replaced the session. */
     SESSION_ENDED(Code.FAILED_PRECONDITION),
-    /** A reset or a removal was requested while nodes are running. Stop them first. */
+    /** An exclusive registration found an active session of the same node. Retry until that session is suspected. */
+    NODE_ID_IN_USE(Code.FAILED_PRECONDITION),
+    /** An exclusive registration found that another process sends heartbeats as this node. Stop the copy. */
+    DUPLICATE_NODE(Code.FAILED_PRECONDITION),
+    /** A reset, a recovery or a removal was requested while nodes are running. Stop them first. */
     NODES_RUNNING(Code.FAILED_PRECONDITION),
-    /** A reset did not name the current epoch. Check whether it is still needed. */
+    /** A reset or a recovery did not name the current epoch. Check whether it is still needed. */
     EPOCH_MISMATCH(Code.FAILED_PRECONDITION),
     /**
      * The node's cluster has been replaced. A node that has never been ready discards its storage and starts over; any

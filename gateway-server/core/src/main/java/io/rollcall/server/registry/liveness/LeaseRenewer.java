@@ -3,6 +3,7 @@ package io.rollcall.server.registry.liveness;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -116,6 +117,17 @@ public final class LeaseRenewer {
      */
     private static CompletableFuture<Optional<Renewal>> confirmEnded(NamespaceLeases owned) {
         return owned.ownership().confirm().thenApply(confirmed -> Optional.empty());
+    }
+
+    /** Returns whether a heartbeat of the node has arrived within the given time. An extension (T4) does not count. */
+    public boolean wasRenewedWithin(NamespaceName namespace, NodeId node, Duration time) {
+        NamespaceLeases owned = leases.find(namespace);
+        Lease lease = owned == null ? null : owned.byNode().get(node);
+        if (lease == null || lease.awaitsFirstHeartbeat()) {
+            return false;
+        }
+        Duration age = Duration.ofNanos(now() - lease.lastRenewal());
+        return !age.isNegative() && age.compareTo(time) < 0;
     }
 
     /**

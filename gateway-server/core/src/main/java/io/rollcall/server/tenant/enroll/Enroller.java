@@ -11,6 +11,7 @@ import io.rollcall.server.tenant.enroll.EnrollmentRequest.RenewalProof;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
 import io.rollcall.server.tenant.kubernetes.PodToken;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledKey;
 import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
@@ -140,9 +141,14 @@ public final class Enroller {
                 .filter(found -> found.key().equals(attempt.key()));
         if (identity.isEmpty()) {
             requireCurrentState();
-            throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": another key has replaced"
-                    + " it, the identity was removed, or the namespace was deleted; unless it was replaced,"
-                    + " enroll the directory again with a new join token");
+            Optional<EnrolledKey> known =
+                    namespace.flatMap(found -> state.identities().findCachedKey(found.ref(), attempt.key()));
+            if (known.isPresent()) {
+                IdentityRules.requireNotBlocked(known.get());
+            }
+            throw Reason.NOT_ENROLLED.because(
+                    "this key is not enrolled as " + claimed + ": the identity was removed, the"
+                            + " namespace was deleted, or the gateway was restored; enroll the directory again with a new join token");
         }
         attempt.concerns(claimed);
         accept(namespace.orElseThrow(), attempt);

@@ -17,6 +17,7 @@ public final class EnrollmentRefusedException extends Exception {
         KUBERNETES_TOKEN_REFUSED(403),
         NOT_ENROLLED(403),
         KEY_EXPIRED(403),
+        KEY_REPLACED(403),
         KEY_IN_USE(409),
         IDENTITY_IN_USE(409),
         IDENTITY_REVOKED(403),

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -15,6 +16,18 @@ final class IdentityRules {
                     + seconds(identity.revocation().at())
                     + "; to enroll it again, an administrator must first run 'rollcall node remove "
                     + identity.namespace().name() + " " + identity.name() + "'");
+        }
+    }
+
+    /** These refusals are final. A key without such a record may only be missing from a restored store. */
+    static void requireNotBlocked(EnrolledKey key) throws EnrollmentRefusedException {
+        if (key.revoked()) {
+            throw Reason.IDENTITY_REVOKED.because("this key of " + key.identity() + " was revoked, and stays blocked;"
+                    + " enroll in an empty credentials directory");
+        }
+        if (key.replaced()) {
+            throw Reason.KEY_REPLACED.because("another key has replaced this key as " + key.identity()
+                    + "; if this machine should still have access, enroll it in an empty credentials directory");
         }
     }
 

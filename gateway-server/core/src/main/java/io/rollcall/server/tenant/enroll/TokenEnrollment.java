@@ -140,13 +140,7 @@ final class TokenEnrollment {
     private Optional<EnrolledIdentity> repeat(JoinTokenRecord token, EnrolledKey key, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         attempt.concerns(key.identity());
-        if (key.revoked()) {
-            throw Reason.IDENTITY_REVOKED.because("this key of " + key.identity() + " was revoked, and stays blocked;"
-                    + " enroll in an empty credentials directory");
-        }
-        if (key.replaced()) {
-            throw replaced(key.identity());
-        }
+        IdentityRules.requireNotBlocked(key);
         Optional<EnrolledIdentity> identity = identities.findLatest(key.namespace(), key.identity());
         if (identity.isPresent()) {
             requireHolder(identity.get(), attempt);
@@ -159,13 +153,9 @@ final class TokenEnrollment {
     private static void requireHolder(EnrolledIdentity identity, Attempt attempt) throws EnrollmentRefusedException {
         IdentityRules.requireNotRevoked(identity);
         if (!identity.key().equals(attempt.key())) {
-            throw replaced(identity.name());
+            throw Reason.IDENTITY_IN_USE.because("another key is enrolled as " + identity.name()
+                    + "; if this machine should still have access, enroll it in an empty credentials directory");
         }
-    }
-
-    private static EnrollmentRefusedException replaced(IdentityName name) {
-        return Reason.IDENTITY_IN_USE.because("another key has replaced this key as " + name
-                + "; if this machine should still have access, enroll it in an empty credentials directory");
     }
 
     private static void requirePermits(JoinTokenRecord token, IdentityName name) throws EnrollmentRefusedException {

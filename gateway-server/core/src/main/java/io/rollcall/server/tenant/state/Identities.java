@@ -127,6 +127,11 @@ public final class Identities {
         return keys.refresh(namespace.key(key));
     }
 
+    /** Like {@link #findKey}, but does not read the store, so that anonymous callers cause no load there. */
+    public Optional<EnrolledKey> findCachedKey(Ref namespace, String key) {
+        return keys.get(namespace.key(key));
+    }
+
     /** Returns the identities of all namespaces whose machine has this name, ignoring case. */
     public Collection<EnrolledIdentity> named(String machine) {
         return records.matching(identity -> machine.equalsIgnoreCase(identity.machineName()))

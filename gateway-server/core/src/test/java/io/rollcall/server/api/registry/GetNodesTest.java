@@ -48,6 +48,7 @@ class GetNodesTest {
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
                             TestSettings.TIMING,
+                            false,
                             false))
                     .join();
         }

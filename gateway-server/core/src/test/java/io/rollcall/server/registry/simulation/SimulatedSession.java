@@ -92,7 +92,8 @@ final class SimulatedSession {
                 isUnready ? role.asUnready() : role,
                 gateway.policy,
                 TestSettings.TIMING,
-                hasDisk);
+                hasDisk,
+                false);
         gateway.call(
                 () -> {
                     if (isLongGone) {

@@ -1,0 +1,148 @@
+package io.rollcall.cli;
+
+import io.rollcall.cli.supervisor.Volume;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "volume",
+        synopsisSubcommandLabel = "COMMAND",
+        description = {
+            "Recovers a supervised cluster after a disaster.",
+            "Run these commands on a member's machine, as the user of its service, while that service is stopped."
+        },
+        subcommands = {VolumeCommand.Recover.class, VolumeCommand.Rejoin.class},
+        footer = "  rollcall volume recover /var/lib/rollcall-etcd")
+final class VolumeCommand {
+    private static final String DIRECTORY = "The directory that 'rollcall run' receives as --volume.";
+
+    private VolumeCommand() {}
+
+    static int reportingFailure(Output output, Callable<Integer> command) throws Exception {
+        try {
+            return command.call();
+        } catch (IOException | UncheckedIOException e) {
+            String reason = e instanceof FileSystemException ? e.toString() : e.getMessage();
+            output.error("cannot use the volume: " + reason, ExitCode.WRITE_FAILED, "write_failed");
+            return ExitCode.WRITE_FAILED;
+        }
+    }
+
+    /** The service could not replace the files that root would create, such as the lock and renewed credentials. */
+    private static Volume open(Path directory) throws IOException {
+        String owner = Files.getOwner(directory).getName();
+        if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
+            throw new IllegalArgumentException(
+                    directory + " belongs to " + owner + "; put 'runuser -u " + owner + " --' before this command");
+        }
+        return new Volume(directory);
+    }
+
+    @Command(
+            name = "recover",
+            description = {
+                "Forms the cluster again from this volume's data.",
+                "Use it after a lost majority or a mistaken reset, for a restored backup, or to adopt a stopped cluster."
+                        + " Stop all members first, and choose the one with the latest data, because all other writes are"
+                        + " lost. Then start its service, and rejoin the others. Requires the gateway and the node's"
+                        + " credentials, by default DIR/credentials, and is refused while a member is ready."
+            },
+            footer = "  rollcall volume recover /var/lib/rollcall-etcd")
+    static final class Recover extends GatewayCommand {
+        private static final List<String> CONSEQUENCES = List.of(
+                "Writes that are not in this volume's data are lost, even if they were acknowledged.",
+                "All other servers of this cluster must be stopped, including those that cannot reach the gateway. Otherwise, two clusters can accept writes.",
+                "The other members are refused until you run 'rollcall volume rejoin' on each of them.");
+
+        @Parameters(paramLabel = "DIR", description = DIRECTORY)
+        private Path directory = Path.of("");
+
+        @Option(names = "--epoch", paramLabel = "N", description = "Epoch whose cluster ends. Default: the volume's.")
+        private long endedEpoch;
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        public Integer call() throws Exception {
+            return reportingFailure(output, this::recover);
+        }
+
+        private int recover() throws IOException {
+            gateway.setDefaultCredentials(directory.resolve("credentials"));
+            try (Volume volume = open(directory);
+                    GatewayClient client = gateway.open()) {
+                confirmation.require(
+                        output,
+                        "Are all other servers of " + client.namespace() + " stopped, and is this the data to keep?",
+                        CONSEQUENCES);
+                long epoch = volume.recover(client, endedEpoch);
+                output.print(
+                        Map.of("epoch", epoch),
+                        "epoch " + epoch + " started; start this member's service, and then rejoin the others");
+                return ExitCode.OK;
+            } catch (GatewayException e) {
+                if (!e.hasReason("EPOCH_MISMATCH")) {
+                    throw e;
+                }
+                throw new AdminException(
+                        ExitCode.REFUSED,
+                        "EPOCH_MISMATCH",
+                        e.getMessage() + ". If another member was"
+                                + " recovered, start that one. To end that cluster and give up its writes, pass its number with --epoch");
+            }
+        }
+    }
+
+    @Command(
+            name = "rejoin",
+            description = {
+                "Moves this volume's data aside, so that the member joins as an empty one.",
+                "The data is kept in DIR/data.abandoned-N, and the node keeps its ID and its credentials."
+            },
+            footer = "  rollcall volume rejoin /var/lib/rollcall-etcd")
+    static final class Rejoin implements Callable<Integer> {
+        private static final List<String> CONSEQUENCES = List.of(
+                "The cluster loses the writes that only this member has. If its data is only not mounted, mount it instead.",
+                "Check that another member is ready. After a reset, this node would create an empty cluster.");
+
+        @Parameters(paramLabel = "DIR", description = DIRECTORY)
+        private Path directory = Path.of("");
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Mixin
+        private Output output = new Output();
+
+        @Override
+        public Integer call() throws Exception {
+            return reportingFailure(output, this::rejoin);
+        }
+
+        private int rejoin() throws IOException {
+            try (Volume volume = open(directory)) {
+                confirmation.require(output, "Give up the data in " + directory + "?", CONSEQUENCES);
+                Optional<String> moved = volume.rejoin().map(Path::toString);
+                output.print(
+                        Json.fields(Json.object().put("moved_to", moved.orElse(null))),
+                        moved.map(target -> "moved the data to " + target).orElse("the volume has no data")
+                                + "; start the service");
+                return ExitCode.OK;
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.rollcall.cli.supervisor;
+
+import java.util.regex.Pattern;
+
+/**
+ * The cluster that a volume's data belongs to. An ID that is not known yet is empty.
+ *
+ * @param id a random ID. The epoch does not identify the cluster, because a reinstalled gateway repeats epochs.
+ * @param serverId the server's own ID for the cluster, which distinguishes adopted clusters and restored data
+ */
+record Cluster(long epoch, String id, String serverId) {
+    static final Cluster NONE = new Cluster(0, "", "");
+
+    /** The form of both IDs. Scripts receive them, and other nodes can publish any text. */
+    static final Pattern ID = Pattern.compile("[\\w.:-]{0,64}");
+
+    boolean contradicts(Cluster other) {
+        return differ(id, other.id) || differ(serverId, other.serverId);
+    }
+
+    private static boolean differ(String one, String other) {
+        return !one.isEmpty() && !other.isEmpty() && !one.equals(other);
+    }
+
+    /** Adds the server's ID, unless one is already known. */
+    Cluster learn(String reportedId) {
+        return serverId.isEmpty() ? new Cluster(epoch, id, reportedId) : this;
+    }
+}

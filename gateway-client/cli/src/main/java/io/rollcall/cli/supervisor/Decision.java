@@ -1,0 +1,68 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.process.SupervisorStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The result of {@link MemberRules#decide}. The supervisor stores the state before it publishes the status or acts.
+ *
+ * @param message explains the action in the log, or is empty
+ * @param role the role of a server that starts or runs
+ * @param peers the nodes in the view that the decision is based on, or empty without the gateway
+ * @param recovery the stopped server's offer
+ * @param donorSeenAt the last uptime at which another member may have been running
+ * @param isStartComplete whether a service manager may go on to restart the next member
+ */
+record Decision(
+        Action action,
+        String message,
+        VolumeState state,
+        SupervisorStatus status,
+        Optional<Role> role,
+        Optional<Peers> peers,
+        Optional<Recovery> recovery,
+        Duration donorSeenAt,
+        boolean isStartComplete) {
+
+    enum Action {
+        WAIT,
+        REGISTER,
+        READ_POSITION,
+        START,
+        /** Keep the server running, and report the outcome of its checks. */
+        SERVE,
+        /** Stop the server for a {@link Recovery}. */
+        STOP,
+        /** Stop the server, end the session and move the data aside. Only then is the state stored. */
+        START_OVER,
+        /** Kill the server and exit, so that the service manager starts the supervisor again. */
+        ABORT,
+        /** Stop the server and exit, because an operator must act. */
+        REFUSE
+    }
+
+    /** Returns the addresses that the server may contact: those of the ready members, or else the last known ones. */
+    SortedMap<Integer, String> seeds() {
+        List<Peers.Peer> ready = peers.orElse(Peers.NONE).ready(state.cluster());
+        return ready.isEmpty() ? new TreeMap<>(state.peers()) : Peers.addresses(ready.stream());
+    }
+
+    static Decision initial(VolumeState state) {
+        SupervisorStatus status = SupervisorStatus.of(Map.of());
+        return new Decision(
+                Action.WAIT,
+                "",
+                state,
+                status,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Duration.ZERO,
+                false);
+    }
+}

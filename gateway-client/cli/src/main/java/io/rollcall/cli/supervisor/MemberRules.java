@@ -1,0 +1,401 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.cli.supervisor.Decision.Action;
+import io.rollcall.cli.supervisor.Observation.Health;
+import io.rollcall.cli.supervisor.Observation.Namespace;
+import io.rollcall.cli.supervisor.Observation.Server;
+import io.rollcall.cli.supervisor.Observation.Session;
+import io.rollcall.cli.supervisor.Peers.Peer;
+import io.rollcall.cli.supervisor.VolumeState.Mark;
+import io.rollcall.cli.supervisor.VolumeState.Phase;
+import io.rollcall.client.ClusterView;
+import io.rollcall.net.HostPort;
+import io.rollcall.process.SupervisorStatus;
+import io.rollcall.text.Consequences;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Decides whether a member's server starts, waits, stops or is refused (S1 to S4). {@link #decide} is a pure function:
+ * it performs no I/O, and reads neither a clock nor a source of randomness. An instance is the draft of one decision.
+ */
+final class MemberRules {
+    private static final Duration GATEWAY_WAIT = Duration.ofSeconds(10);
+    private static final Duration DONOR_WAIT = Duration.ofMinutes(1);
+
+    /** How long a serial restart waits for a member that cannot find out whether others are ready. */
+    private static final Duration UNOBSERVED_START_WAIT = Duration.ofMinutes(2);
+
+    private static final String REJOIN =
+            "to give up its data and join the running members, run 'rollcall volume rejoin'";
+    private static final String RECOVER =
+            "to form the cluster again from this data, read 'rollcall volume recover --help'";
+
+    private final Self self;
+    private final MemberList members;
+    private final Observation now;
+    private final Peers peers;
+    private VolumeState state;
+    private Optional<Role> role;
+    private Optional<Recovery> recovery;
+    private Duration donorSeenAt;
+    private String blockedBy = "";
+
+    /** @param name such as {@code orders/node/2} */
+    record Self(int id, String name, HostPort address, MemberOptions options) {}
+
+    private MemberRules(Self self, Decision previous, Observation now) {
+        this.self = self;
+        this.members = new MemberList(self.options().members());
+        this.now = now;
+        this.peers = now.view().map(view -> Peers.in(view, self.id(), members)).orElse(Peers.NONE);
+        this.state = previous.state();
+        this.role = now.server().map(Server::role);
+        this.recovery = now.position().isPresent()
+                ? Optional.of(beginRecovery(now.position().getAsLong()))
+                : previous.recovery();
+        this.donorSeenAt = previous.donorSeenAt();
+    }
+
+    static Decision decide(Self self, Decision previous, Observation now) {
+        return new MemberRules(self, previous, now).decide();
+    }
+
+    private Decision decide() {
+        if (!state.isOwnedBy(self.name())) {
+            return act(Action.REFUSE, describeOtherOwner(state, self.name()));
+        }
+        Optional<String> refusal =
+                findRefusal(state, now.hasData(), self.options().mayAdopt());
+        if (refusal.isPresent()) {
+            return act(Action.REFUSE, refusal.get());
+        }
+        return switch (now.session()) {
+            case NONE -> register();
+            case UNAVAILABLE, CONTESTED, DUPLICATE -> withoutGateway();
+            case REGISTERED -> withGateway(now.view().orElseThrow());
+            case EPOCH_ENDED -> state.phase().keepsData() ? retire(Phase.ENDED) : startOver();
+            case EVICTED -> act(Action.REFUSE, "this node was evicted");
+            case LOCKED_OUT -> lockOut();
+        };
+    }
+
+    static String describeOtherOwner(VolumeState state, String node) {
+        return "the volume belongs to " + state.owner() + ", but the credentials to " + node
+                + "; use each node's own volume";
+    }
+
+    /** Returns why no server may start on a volume. This part needs no credentials, so it also precedes an enrollment. */
+    static Optional<String> findRefusal(VolumeState state, boolean hasData, boolean mayAdopt) {
+        String unknownData =
+                "the volume holds data of unknown origin; if it is this namespace's running cluster, pass --adopt; "
+                        + RECOVER;
+        String nothingToAdopt =
+                "--adopt is set, but the volume's directory data is empty; move the server's files there";
+        String missingData = "this member's data is missing; mount it. If it is lost, run 'rollcall volume rejoin',"
+                + " which gives up the writes that only this member had";
+        return switch (state.phase()) {
+            case NEW -> hasData == mayAdopt ? Optional.empty() : Optional.of(hasData ? unknownData : nothingToAdopt);
+            case BOOTSTRAPPING, JOINING -> Optional.empty();
+            case ADOPTING, FORCING, MEMBER -> hasData ? Optional.empty() : Optional.of(missingData);
+            case COPY ->
+                Optional.of("this volume is a copy, because another machine was running as " + state.owner()
+                        + "; if that machine is gone for good, run 'rollcall volume rejoin' here");
+            case LOCKED_OUT ->
+                Optional.of("this node's key was replaced or revoked, and its data is kept; to use this"
+                        + " machine again, set up an empty volume with a new join token");
+            case ENDED ->
+                Optional.of("a reset or a recovery has ended this node's cluster, and its data is kept. After a"
+                        + " mistaken reset, " + RECOVER + ". Otherwise, " + REJOIN);
+        };
+    }
+
+    private Decision register() {
+        if (state.phase() == Phase.NEW) {
+            if (now.namespace().isEmpty()) {
+                return act(Action.WAIT, "");
+            }
+            Namespace namespace = now.namespace().get();
+            if (!namespace.bootstrapPolicy().equals("once")) {
+                return act(
+                        Action.REFUSE,
+                        "--volume needs a namespace with the bootstrap policy once, not "
+                                + namespace.bootstrapPolicy());
+            }
+            if (now.hasData()) {
+                state = state.in(Phase.ADOPTING, new Cluster(namespace.epoch(), "adopted", ""));
+            }
+        }
+        state = state.usedBy(self.name(), self.address().host());
+        return act(Action.REGISTER, state.phase() == Phase.ADOPTING ? "adopting the volume's data" : "");
+    }
+
+    private Decision withoutGateway() {
+        boolean isContested = now.session() != Session.UNAVAILABLE;
+        if (isContested) {
+            state = state.with(Mark.NEEDS_GATEWAY, true);
+        }
+        if (now.server().isPresent()) {
+            // The server already accepts writes, and another node receives the grant when the lease expires (B3).
+            return state.phase() == Phase.BOOTSTRAPPING
+                    ? act(Action.ABORT, "lost the gateway before the bootstrap was confirmed; killed the server")
+                    : serve(now.server().get());
+        }
+        if (now.session() == Session.DUPLICATE) {
+            return retire(Phase.COPY);
+        }
+        if (now.uptime().compareTo(GATEWAY_WAIT) < 0 || isContested) {
+            return act(Action.WAIT, isContested ? "waiting for this node's other session to be suspected" : "");
+        }
+        return mayRestart() && !state.has(Mark.NEEDS_GATEWAY)
+                ? start(Role.RESTART)
+                : act(Action.WAIT, "waiting for the gateway");
+    }
+
+    private Decision withGateway(ClusterView view) {
+        boolean isFounder = view.bootstrapNodeId().equals(OptionalInt.of(self.id()));
+        if (state.phase() == Phase.BOOTSTRAPPING) {
+            boolean holdsGrant = isFounder && view.epoch() == state.cluster().epoch();
+            if (holdsGrant && view.bootstrapConfirmed()) {
+                state = state.in(Phase.MEMBER);
+                return decide(); // The rules for a member's data apply from now on.
+            } else if (now.server().isEmpty()) {
+                return startOver();
+            } else if (!holdsGrant) {
+                return act(Action.ABORT, "lost the bootstrap grant; killed the server");
+            }
+        }
+        rememberPeers();
+        if (now.server().isPresent()) {
+            state = state.with(Mark.NEEDS_GATEWAY, false);
+            return serve(now.server().get());
+        }
+        if (view.bootstrapConfirmed()) {
+            return findRole();
+        }
+        if (isFounder && state.phase() == Phase.NEW) {
+            state = state.in(
+                    Phase.BOOTSTRAPPING, new Cluster(view.epoch(), now.random().toString(), ""));
+            return start(Role.BOOTSTRAP);
+        }
+        return act(Action.WAIT, "waiting for a ready member");
+    }
+
+    /** Keeps the address of an unlisted node only if it is one of the {@code --members}, or no other is known. */
+    private void rememberPeers() {
+        if (state.phase() == Phase.NEW) {
+            return;
+        }
+        Map<Integer, String> known = Peers.addresses(peers.members(state.cluster()));
+        boolean isAlone = known.isEmpty();
+        state.peers().forEach((id, address) -> {
+            if (members.ids().isEmpty() ? isAlone : members.admits(id)) {
+                known.putIfAbsent(id, address);
+            }
+        });
+        state = state.withPeers(known);
+        for (Peer peer : peers.ready(state.cluster())) {
+            state = state.in(state.phase(), state.cluster().learn(peer.cluster().serverId()));
+        }
+    }
+
+    /** Decides for a stopped server, in an epoch whose cluster exists. */
+    private Decision findRole() {
+        Optional<Decision> conflict = checkAddress().or(this::checkCluster);
+        if (conflict.isPresent()) {
+            return conflict.get();
+        }
+        if (state.phase() == Phase.FORCING) {
+            return start(Role.FORCE);
+        }
+        List<Peer> ready = peers.ready(state.cluster());
+        if (state.phase() == Phase.NEW && !ready.isEmpty()) {
+            state = state.in(Phase.JOINING, ready.get(0).cluster());
+            rememberPeers();
+        }
+        boolean needsRecovery = !members.ids().isEmpty() && state.phase() != Phase.ADOPTING;
+        // Even a node that has never been ready may be a voter, without which no member can become ready.
+        if (!ready.isEmpty() || (now.hasData() && !needsRecovery)) {
+            return start(mayRestart() ? Role.RESTART : Role.JOIN);
+        }
+        return needsRecovery
+                ? offerPosition()
+                : act(Action.WAIT, "waiting for a ready member; " + Consequences.INSTEAD_OF_A_RESET);
+    }
+
+    private Optional<Decision> checkAddress() {
+        String address = HostPort.text(self.address().host(), self.address().port());
+        return peers.all().stream()
+                .filter(peer ->
+                        peer.belongsTo(Cluster.NONE) && peer.node().address().equals(address))
+                // Members can exchange their addresses while they are stopped.
+                .filter(peer -> !state.phase().keepsData() || (peer.isAdmitted() && peer.isReady()))
+                .findFirst()
+                .map(peer -> !state.phase().keepsData() && peer.isActive()
+                        ? act(
+                                Action.REFUSE,
+                                "node " + peer.id() + " already has the address " + address
+                                        + "; correct --address, or mount the volume of that node")
+                        : block("node " + peer.id() + " to give up the address " + address));
+    }
+
+    private Optional<Decision> checkCluster() {
+        List<Peer> others = peers.participants().toList();
+        Cluster own = state.cluster();
+        for (Peer peer : others) {
+            if (peer.cluster().contradicts(own)) {
+                // A node that has followed a false claim is free again when nobody makes that claim anymore.
+                boolean wasMisled =
+                        state.phase() == Phase.JOINING && peers.members(own).noneMatch(Peer::isReady);
+                return Optional.of(
+                        wasMisled && (peer.isReady() || !now.hasData())
+                                ? startOver()
+                                : block("node " + peer.id() + " to stop, because it belongs to another cluster"));
+            }
+            if (MemberList.omits(peer.status().members(), self.id())) {
+                return Optional.of(block("node " + peer.id() + " to include node " + self.id() + " in its --members"));
+            }
+            if (others.stream().anyMatch(other -> other.cluster().contradicts(peer.cluster()))
+                    && own.id().isEmpty()) {
+                return Optional.of(block("the members to agree, because node " + peer.id()
+                        + " and another belong to different clusters"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Decision offerPosition() {
+        state = state.with(Mark.OFFERED, true);
+        if (recovery.isEmpty() && now.hasData()) {
+            blockedBy = "its position command";
+            return act(Action.READ_POSITION, "waiting for " + blockedBy);
+        }
+        Recovery current = recovery.orElseGet(() -> beginRecovery(Recovery.NO_DATA));
+        if (!mayOffer(current)) {
+            return block(
+                    "its volume to be mounted; if the disk is new, stop the service and run 'rollcall volume rejoin'");
+        }
+        Recovery next = current.advance(
+                members, peers.statuses(state.cluster()), now.random().getMostSignificantBits());
+        recovery = Optional.of(next);
+        return next.missing().isEmpty() ? start(Role.RECOVER) : block(next.missing());
+    }
+
+    private Recovery beginRecovery(long position) {
+        return Recovery.begin(self.id(), position, now.random().getLeastSignificantBits());
+    }
+
+    /** An empty directory proves a lost disk only if the node has enrolled in it, or an operator has said so. */
+    private boolean mayOffer(Recovery offer) {
+        return offer.own().position() != Recovery.NO_DATA
+                || state.phase().keepsData()
+                || self.options().holdsCredentials()
+                || state.has(Mark.EMPTIED);
+    }
+
+    private Decision serve(Server server) {
+        Health health = server.health();
+        Cluster cluster = state.cluster().learn(health.cluster());
+        if (!health.cluster().isEmpty() && !health.cluster().equals(cluster.serverId())) {
+            return act(
+                    Action.REFUSE,
+                    "the server's data belongs to the cluster " + health.cluster() + ", but this member to "
+                            + cluster.serverId() + "; " + REJOIN + "; " + RECOVER);
+        }
+        if (health.hasPassed()) {
+            Phase phase = state.phase() == Phase.BOOTSTRAPPING ? Phase.BOOTSTRAPPING : Phase.MEMBER;
+            state = state.in(phase, cluster).with(Mark.OFFERED, false).with(Mark.EMPTIED, false);
+        }
+        if (!mustStopForRecovery(server)) {
+            return act(Action.SERVE, "");
+        }
+        if (state.phase() == Phase.ADOPTING) {
+            state = state.in(Phase.MEMBER); // All members are supervised now, so none can be running unlisted.
+        }
+        return act(Action.STOP, "no member has a quorum; stopping the server for a recovery");
+    }
+
+    /** While a member is missing, no recovery can finish, but the running servers may still regain their quorum. */
+    private boolean mustStopForRecovery(Server server) {
+        Map<Integer, SupervisorStatus> others = peers.statuses(state.cluster());
+        boolean canRecover = !members.ids().isEmpty()
+                && now.view().isPresent()
+                && peers.ready(state.cluster()).isEmpty()
+                && others.keySet().containsAll(members.without(self.id()));
+        if (!canRecover
+                || others.values().stream().anyMatch(other -> other.offer().isEmpty())) {
+            donorSeenAt = now.uptime();
+        }
+        Health health = server.health();
+        boolean needsDonor = !health.hasPassed() && (server.role() == Role.JOIN || server.role() == Role.RESTART);
+        boolean isStuck = needsDonor && now.uptime().minus(donorSeenAt).compareTo(DONOR_WAIT) >= 0;
+        boolean isFounding = state.phase() == Phase.BOOTSTRAPPING || state.phase() == Phase.FORCING;
+        return canRecover && !isFounding && (health.hasLostQuorum() || isStuck);
+    }
+
+    private boolean mayRestart() {
+        return (state.phase() == Phase.MEMBER || state.phase() == Phase.ADOPTING) && !state.has(Mark.OFFERED);
+    }
+
+    private Decision start(Role next) {
+        role = Optional.of(next);
+        recovery = Optional.empty();
+        donorSeenAt = now.uptime();
+        String condition = now.view().isEmpty() ? ", without the gateway" : "";
+        return act(Action.START, "starting node " + self.id() + " in the role " + next.label() + condition);
+    }
+
+    /** Waits for something that operators must see. */
+    private Decision block(String event) {
+        blockedBy = event;
+        state = state.with(Mark.NEEDS_GATEWAY, true);
+        return act(Action.WAIT, "waiting for " + event);
+    }
+
+    private Decision startOver() {
+        state = VolumeState.EMPTY.with(Mark.EMPTIED, state.has(Mark.EMPTIED));
+        recovery = Optional.empty();
+        return act(Action.START_OVER, "the cluster ended before this node was ready");
+    }
+
+    /** An external CA also revokes certificates that it has merely superseded, so that refusal is not final. */
+    private Decision lockOut() {
+        state = state.with(Mark.NEEDS_GATEWAY, true);
+        return self.options().isEnrolled()
+                ? retire(Phase.LOCKED_OUT)
+                : act(Action.REFUSE, "this node's certificate was revoked");
+    }
+
+    /** The volume remembers the refusal, because the gateway may be unreachable or restored at the next start. */
+    private Decision retire(Phase reason) {
+        state = state.in(reason);
+        return decide();
+    }
+
+    private Decision act(Action action, String message) {
+        SupervisorStatus status = new SupervisorStatus(
+                state.cluster().id(),
+                state.cluster().serverId(),
+                members.text(),
+                role.map(Role::label).orElse(""),
+                recovery.filter(this::mayOffer).map(Recovery::offer).orElse(""),
+                blockedBy);
+        Optional<Peers> seen = now.view().map(view -> peers);
+        return new Decision(action, message, state, status, role, seen, recovery, donorSeenAt, isStartComplete(action));
+    }
+
+    /** After a full stop, no member becomes ready until the next one has started, so the start must not wait then. */
+    private boolean isStartComplete(Action action) {
+        if (action != Action.WAIT && action != Action.SERVE) {
+            return false;
+        } else if (now.server().filter(server -> server.health().isReady()).isPresent()) {
+            return true;
+        } else if (now.view().isPresent()) {
+            return peers.ready(state.cluster()).isEmpty();
+        }
+        return now.session() == Session.NONE || now.uptime().compareTo(UNOBSERVED_START_WAIT) >= 0;
+    }
+}

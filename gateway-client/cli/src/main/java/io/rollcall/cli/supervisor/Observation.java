@@ -1,0 +1,56 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.client.ClusterView;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/**
+ * What the supervisor knows at one moment, in addition to its previous {@link Decision}.
+ *
+ * @param hasData whether the server's directory holds anything
+ * @param namespace present if a new node has reached the gateway before it registers
+ * @param view present while the session is {@code REGISTERED}, and includes that registration
+ * @param server present while the server runs
+ * @param position present if the previous decision was to read it
+ * @param uptime the time since the supervisor started
+ * @param random a new value each time, for cluster IDs and tickets
+ */
+record Observation(
+        boolean hasData,
+        Session session,
+        Optional<Namespace> namespace,
+        Optional<ClusterView> view,
+        Optional<Server> server,
+        OptionalLong position,
+        Duration uptime,
+        UUID random) {
+
+    enum Session {
+        NONE,
+        /** The gateway is unreachable, or its refusal proves nothing, because it may have lost data. */
+        UNAVAILABLE,
+        /** Another session of this node is active. It may be left over from a crash. */
+        CONTESTED,
+        /** That other session keeps sending heartbeats. */
+        DUPLICATE,
+        REGISTERED,
+        EPOCH_ENDED,
+        EVICTED,
+        LOCKED_OUT
+    }
+
+    record Namespace(long epoch, String bootstrapPolicy) {}
+
+    /** @param role the role in which the server was started */
+    record Server(Role role, Health health) {}
+
+    /**
+     * The outcome of the checks during one run of the server.
+     *
+     * @param cluster the server's own ID for its cluster, or empty if no check has printed it
+     * @param leaderTerm the term in which this server leads its cluster, if it does
+     */
+    record Health(boolean hasPassed, boolean isReady, boolean hasLostQuorum, String cluster, OptionalLong leaderTerm) {}
+}

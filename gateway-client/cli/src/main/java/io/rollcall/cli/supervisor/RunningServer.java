@@ -1,0 +1,69 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.cli.supervisor.Observation.Health;
+import io.rollcall.cli.supervisor.Observation.Server;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** One run of a member's server. Its checks have their own thread, so that a slow check delays no decision. */
+final class RunningServer {
+    /** A server that waits for its first quorum can ignore SIGTERM, and has accepted no write. */
+    private static final Duration SHORT_STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Recipe recipe;
+    private final Role role;
+    private final Consumer<String> log;
+    private final Subprocess process;
+    private final Thread checker;
+    private volatile Health health;
+
+    /** @param variables returns the current environment for a role, and is called on the thread of the checks */
+    RunningServer(Recipe recipe, Role role, Function<Role, Map<String, String>> variables, Consumer<String> log) {
+        this.recipe = recipe;
+        this.role = role;
+        this.log = log;
+        HealthCheck check = new HealthCheck(recipe, log);
+        health = check.health();
+        process = Subprocess.startServer(recipe.command(), variables.apply(role));
+        checker = new Thread(() -> runChecks(check, variables), "check");
+        checker.start();
+    }
+
+    private void runChecks(HealthCheck check, Function<Role, Map<String, String>> variables) {
+        try {
+            while (true) {
+                Thread.sleep(check.delay().toMillis());
+                check.run(
+                        variables.apply(health.hasPassed() ? Role.RESTART : role)); // No check creates a cluster twice.
+                health = check.health();
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    Subprocess process() {
+        return process;
+    }
+
+    /** @throws SupervisorException if the server has exited */
+    Server observe() throws InterruptedException {
+        process.requireRunningFor(Duration.ZERO);
+        if (!checker.isAlive()) {
+            throw SupervisorException.failed("the checks have ended with an internal error");
+        }
+        return new Server(role, health);
+    }
+
+    void stop(boolean isForRecovery) {
+        checker.interrupt();
+        boolean isStuck = !health.hasPassed() && (isForRecovery || health.hasLostQuorum());
+        process.stop(
+                isStuck ? Collections.min(List.of(SHORT_STOP_TIMEOUT, recipe.stopTimeout())) : recipe.stopTimeout(),
+                log);
+    }
+}

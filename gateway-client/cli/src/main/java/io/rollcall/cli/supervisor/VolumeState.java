@@ -1,0 +1,88 @@
+package io.rollcall.cli.supervisor;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Everything that the supervisor remembers on a volume. It is stored as JSON, so renaming a component or a constant
+ * changes the format.
+ *
+ * @param owner the node that the data belongs to, such as {@code orders/node/2}
+ * @param host the host that this member last advertised; see {@link LocalAddress}
+ * @param peers the other members' last known addresses by node ID, for a start without the gateway
+ */
+record VolumeState(
+        String owner, Phase phase, Cluster cluster, Set<Mark> marks, String host, Map<Integer, String> peers) {
+    static final VolumeState EMPTY = new VolumeState("", Phase.NEW, Cluster.NONE, Set.of(), "", Map.of());
+
+    /** In the last three phases, no server starts until an operator runs {@code rollcall volume}. */
+    enum Phase {
+        /** No server has been started. */
+        NEW,
+        /** The node is creating the cluster, which the gateway has not confirmed yet. */
+        BOOTSTRAPPING,
+        /** The node is joining a confirmed cluster, and has never been ready. */
+        JOINING,
+        /** The data was adopted, so members may be running that the gateway does not list. */
+        ADOPTING,
+        /** An operator has told this member to form the cluster again, and no check has passed since. */
+        FORCING,
+        MEMBER,
+        /** Another process was running as this node. */
+        COPY,
+        /** The node's key was replaced or revoked. */
+        LOCKED_OUT,
+        /** A reset or a recovery has ended the epoch. */
+        ENDED;
+
+        /** Returns whether the data may hold acknowledged writes, so that only an operator may give it up. */
+        boolean keepsData() {
+            return this != NEW && this != BOOTSTRAPPING && this != JOINING;
+        }
+    }
+
+    enum Mark {
+        /** The node has offered its position. Until it is ready, its server must not restore its old quorum. */
+        OFFERED,
+        /** The gateway has shown a reason not to start, which an outage must not hide. */
+        NEEDS_GATEWAY,
+        /** An operator has given up the node's earlier data. */
+        EMPTIED
+    }
+
+    VolumeState {
+        marks = Set.copyOf(marks);
+        peers = Map.copyOf(peers);
+    }
+
+    boolean isOwnedBy(String node) {
+        return phase == Phase.NEW || owner.equals(node);
+    }
+
+    VolumeState in(Phase next) {
+        return in(next, cluster);
+    }
+
+    VolumeState in(Phase next, Cluster of) {
+        return new VolumeState(owner, next, of, marks, host, peers);
+    }
+
+    VolumeState usedBy(String node, String address) {
+        return new VolumeState(node, phase, cluster, marks, address, peers);
+    }
+
+    VolumeState withPeers(Map<Integer, String> addresses) {
+        return new VolumeState(owner, phase, cluster, marks, host, addresses);
+    }
+
+    boolean has(Mark mark) {
+        return marks.contains(mark);
+    }
+
+    VolumeState with(Mark mark, boolean isSet) {
+        Set<Mark> next = new HashSet<>(marks);
+        boolean hasChanged = isSet ? next.add(mark) : next.remove(mark);
+        return hasChanged ? new VolumeState(owner, phase, cluster, next, host, peers) : this;
+    }
+}

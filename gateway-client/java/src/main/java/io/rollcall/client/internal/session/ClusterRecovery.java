@@ -1,0 +1,25 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.internal.connection.GatewayChannel;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.RecoverClusterRequest;
+import java.security.SecureRandom;
+
+/** Sends {@code RecoverCluster}, which only {@code rollcall volume recover} needs. */
+public final class ClusterRecovery {
+    private ClusterRecovery() {}
+
+    /** Returns the new epoch. The request's fields describe the parameters. */
+    public static long openEpoch(GatewayClient client, long memberOfEpoch, long endedEpoch) {
+        RecoverClusterRequest request = RecoverClusterRequest.newBuilder()
+                .setNodeId(client.nodeId().orElseThrow())
+                .setAttempt(new SecureRandom().nextLong(1, Long.MAX_VALUE))
+                .setMemberOfEpoch(memberOfEpoch)
+                .setEpoch(endedEpoch)
+                .build();
+        return GatewayChannel.callsOf(client)
+                .call(GatewayServiceGrpc.getRecoverClusterMethod(), request)
+                .getEpoch();
+    }
+}
