@@ -1,5 +1,5 @@
 # See StockServer.java for the functions and variables.
-ctl() { etcdctl --endpoints="$HOST:2379" "$@"; }
+ctl() { etcdctl --endpoints="$HOST:${PORT:-2379}" "$@"; }
 
 write() { ctl put "$1" written; }
 keys() { ctl get --prefix --keys-only ''; }
@@ -10,6 +10,18 @@ identity() {
   ctl member list | cut -d , -f 1,4,6 | sort
   [[ $(ctl member list) == *"http://$HOST:2380"* ]]
 }
+
+backup() { ctl snapshot save "$1"; }
+
+# Follows etcd's own instructions for a cluster of one member.
+restore_alone() {
+  rm -r "$VOLUME/data"
+  etcdctl snapshot restore "$1" --data-dir="$VOLUME/data" --name="node-$ID" \
+    --initial-cluster="node-$ID=http://$HOST:2380" --initial-advertise-peer-urls="http://$HOST:2380"
+}
+
+members() { ctl member list | cut -d , -f 1,3; }
+retire() { ctl member remove "$(ctl member list | grep -F "//$1:" | cut -d , -f 1)"; }
 
 convention() {
   local cluster=old-$ID=http://$HOST:2380 state=existing peers=${OTHERS//,/:2379,}:2379
