@@ -84,7 +84,8 @@ class RecipeAddressIT {
         create(kind);
         for (String member : third == null ? List.of(first, second) : List.of(first, second, third)) {
             Machine machine = cluster.machine(members.size() + 1);
-            List<String> words = List.of(member.replace("ROUTE", machine.address()).split(" "));
+            List<String> words =
+                    List.of(member.replace("ROUTE", machine.address()).split(" "));
 
             Set<String> listeners = join(machine, words.get(0));
 
@@ -311,7 +312,8 @@ class RecipeAddressIT {
     }
 
     private static void append(Machine machine, String file, String text) throws IOException {
-        Files.writeString(machine.home.resolve(file), text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(
+                machine.home.resolve(file), text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     private static String shell(Machine machine, String script) throws InterruptedException {
@@ -320,7 +322,9 @@ class RecipeAddressIT {
 
     private static String run(Machine machine, List<String> command) throws InterruptedException {
         try (ChildProcess process = machine.runOnHost(command)) {
-            assertThat(process.exitCode()).as("%s: %s", command, process.lines()).isZero();
+            assertThat(process.exitCode())
+                    .as("%s: %s", command, process.lines())
+                    .isZero();
             return String.join("\n", process.lines());
         }
     }

@@ -94,7 +94,12 @@ class RecipeSettingsIT {
     void aPrivilegedPort_isReportedByTheServer(StockServer server, @TempDir Path dir) throws Exception {
         Machine machine = new Machine(1, server, dir);
         List<String> command = List.of(
-                Tool.UNSHARE.path(), "--map-user=nobody", "--map-group=nogroup", "bash", "-c", PRELUDE + "ROLLCALL_PORT=80 server");
+                Tool.UNSHARE.path(),
+                "--map-user=nobody",
+                "--map-group=nogroup",
+                "bash",
+                "-c",
+                PRELUDE + "ROLLCALL_PORT=80 server");
         try (TestNetwork network = new TestNetwork()) {
             machine.moveTo(network.add());
             try (ChildProcess recipe = machine.runOnHost(command)) {
