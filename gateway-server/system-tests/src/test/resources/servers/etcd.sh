@@ -2,6 +2,7 @@
 ctl() { etcdctl --endpoints="$HOST:${PORT:-2379}" "$@"; }
 
 write() { ctl put "$1" written; }
+keep_writing() { for number in $(seq 20000); do write "$1-$number" && echo "acknowledged $1-$number" && sleep 0.3 || return; done; }
 keys() { ctl get --prefix --keys-only ''; }
 
 # The convention repeats the cluster ID, so the voters are part of the identity. They must also be the current machines.

@@ -2,6 +2,12 @@
 at() { HOME=$VOLUME mongosh --quiet "mongodb://$1&serverSelectionTimeoutMS=3000" --eval "disableTelemetry(); $2"; }
 
 write() { at "$HOST:${PORT:-27017}/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "db.written.insertOne({_id: '$1'})"; }
+keep_writing() {
+  at "$HOST/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "for (let number = 1; number < 20000; number++) {
+    try { db.written.insertOne({_id: '$1-' + number}); print('acknowledged $1-' + number); } catch (e) { print(e.message); }
+    sleep(200);
+  }"
+}
 keys() { at "$HOST:${PORT:-27017}/test?directConnection=true&readPreference=nearest" 'db.written.find().forEach(it => print(it._id))'; }
 
 # Fails until all members vote, because only then does the set survive the loss of any one of them.

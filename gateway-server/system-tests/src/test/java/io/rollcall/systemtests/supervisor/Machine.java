@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.supervisor;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -176,6 +177,56 @@ final class Machine {
 
     int awaitExit() throws InterruptedException {
         return service.exitCode();
+    }
+
+    boolean isRunning() {
+        return service.isAlive();
+    }
+
+    /** Returns whether a check has passed since the supervisor last started. */
+    boolean isServing() {
+        return service.isAlive() && service.lines().contains("rollcall: the check passed");
+    }
+
+    /** Freezes or thaws all of the service's processes, like a virtual machine. */
+    void pause(boolean isPaused) throws InterruptedException {
+        // The first child only waits, and its parent would stop with it.
+        send(isPaused ? "STOP" : "CONT", initProcess().flatMap(ProcessHandle::descendants));
+    }
+
+    void signalSupervisor(String name) throws InterruptedException {
+        send(name, initProcess().flatMap(ProcessHandle::children));
+    }
+
+    private Stream<ProcessHandle> initProcess() {
+        return ProcessHandle.of(service.pid()).filter(it -> service.isAlive()).stream().flatMap(ProcessHandle::children);
+    }
+
+    /** Ignores the exit code, because a check may have ended in the meantime. */
+    private void send(String signal, Stream<ProcessHandle> processes) throws InterruptedException {
+        String ids = processes.map(process -> " " + process.pid()).collect(Collectors.joining());
+        try (ChildProcess kill = launch(List.of("sh", "-c", "kill -" + signal + ids))) {
+            kill.exitCode();
+        }
+    }
+
+    void snapshotTo(Machine other) throws InterruptedException {
+        pause(true);
+        try (ChildProcess copy = launch(List.of("cp", "-a", volume + "/.", other.volume.toString()))) {
+            assertThat(copy.exitCode()).as("cp: %s", copy.lines()).isZero();
+        } finally {
+            pause(false);
+        }
+        other.environment.put("ROLLCALL_JOIN_TOKEN", environment.get("ROLLCALL_JOIN_TOKEN"));
+    }
+
+    /** Asserts that the service has stopped for good, and has not started its server. */
+    void assertRefusedWith(String reason) {
+        await("node " + id + " to be refused").atMost(Duration.ofMinutes(5)).pollInterval(Duration.ofSeconds(1))
+                .until(() -> isRefused() || log().contains("rollcall: starting node"));
+        assertThat(log().lines().filter(line -> line.startsWith("rollcall")))
+                .noneMatch(line -> line.contains("starting node"))
+                .anyMatch(line -> line.contains(reason));
     }
 
     private Optional<ProcessHandle> stopManaging() throws InterruptedException {

@@ -20,6 +20,15 @@ abstract class RecipeScenarios {
 
     @Test
     @Tag("long")
+    @Timeout(3600)
+    void s1_randomFaultsAndMistakes_loseNoAcknowledgedWrite() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            new RandomFaults(cluster, server()).run();
+        }
+    }
+
+    @Test
+    @Tag("long")
     void s1_aCluster_keepsItsWrites_whileDisksAreLostAndAMachineMoves() throws Exception {
         try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
             cluster.form();

@@ -1,5 +1,7 @@
 package io.rollcall.systemtests.supervisor;
 
+import io.rollcall.client.NodeDescription;
+import io.rollcall.systemtests.harness.BackupCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,12 +37,17 @@ final class ServerCluster implements AutoCloseable {
     private final GatewayBuilder builder;
     private final String namespace;
     private final GatewayClient reader;
+    private final StockServer server;
+    private final Path dir;
+    private final List<Machine> strangers = new ArrayList<>();
     private EnrollingGateway admin;
 
     private ServerCluster(StockServer server, Path dir, boolean hasNetwork) throws Exception {
         for (int id = 1; id <= 3; id++) {
             machines.add(new Machine(id, server, dir.resolve("m" + id)));
         }
+this.server = server;
+this.dir = dir;
         builder = GatewayBuilder.in(dir);
         network = hasNetwork ? new TestNetwork() : null;
         if (hasNetwork) {
@@ -95,6 +102,33 @@ final class ServerCluster implements AutoCloseable {
         admin.close();
     }
 
+    Path backUpGateway() {
+        Path backup = dir.resolve("backup-" + UUID.randomUUID() + ".zip");
+        BackupCommands.run(0, builder, "backup", backup.toString());
+        return backup;
+    }
+
+    /** The gateway must be stopped. */
+    void restoreGateway(Path backup) throws IOException {
+        Files.move(dir.resolve("data"), dir.resolve("old-data-" + UUID.randomUUID()));
+        BackupCommands.run(0, builder, "restore", backup.toString());
+    }
+
+    /** Returns a further machine in the network, which is not expected to become a member. */
+    Machine addStranger(int id) throws Exception {
+        Machine stranger = new Machine(id, server, dir.resolve("s" + strangers.size()));
+        strangers.add(stranger);
+        move(stranger);
+        return stranger;
+    }
+
+    /** Lists a ready node that has no supervisor, until the result is closed. */
+    GatewayClient listOutsider(String address) throws Exception {
+        GatewayClient outsider = GatewayClient.builder().enroll(tokenFor(9), Files.createTempDirectory(dir, "outsider")).build();
+        outsider.register(NodeDescription.of(address, server.port));
+        return outsider;
+    }
+
     Machine machine(int id) {
         return machines.get(id - 1);
     }
@@ -103,7 +137,7 @@ final class ServerCluster implements AutoCloseable {
         machine.moveTo(network.add());
     }
 
-    private void issueToken(Machine machine) throws Exception {
+    void issueToken(Machine machine) throws Exception {
         machine.environment.put(
                 "ROLLCALL_JOIN_TOKEN",
                 admin.token(namespace, "node/" + machine.id).format());
@@ -228,6 +262,9 @@ final class ServerCluster implements AutoCloseable {
         try (network;
                 reader) {
             killAll();
+            for (Machine stranger : strangers) {
+                stranger.kill();
+            }
             admin.close();
         }
     }

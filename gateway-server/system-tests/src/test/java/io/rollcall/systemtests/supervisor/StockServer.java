@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   write KEY    succeeds if the cluster acknowledges the write
+ *   keep_writing PREFIX
+ *                prints "acknowledged KEY" after each of a series of writes
  *   keys         prints the keys that this member holds
  *   identity     prints the same text on all members of one cluster
  *   backup PATH  writes a backup of the running server
