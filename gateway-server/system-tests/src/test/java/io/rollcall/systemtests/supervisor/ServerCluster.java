@@ -146,6 +146,12 @@ final class ServerCluster implements AutoCloseable {
         assertReady("a concurrent first start");
     }
 
+    long countReadyNodes() {
+        return reader.nodes().nodes().stream()
+                .filter(node -> node.status() == NodeStatus.ACTIVE && !node.joining() && !node.unready())
+                .count();
+    }
+
     void formByConvention() {
         for (Machine machine : machines) {
             machine.startByConvention();

@@ -1,0 +1,119 @@
+package io.rollcall.systemtests.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.Tool;
+import io.rollcall.systemtests.distribution.Distribution;
+import io.rollcall.systemtests.harness.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs real systemd in a container on a {@link Machine}'s network, and sets up a recipe's unit as the guide does. */
+final class SystemdHost implements AutoCloseable {
+    private final Machine machine;
+    private final StockServer server;
+    private final String cgroup = "rollcall-test-" + UUID.randomUUID();
+    private ChildProcess container;
+    private ProcessHandle init;
+
+    SystemdHost(Machine machine, StockServer server) throws Exception {
+        Tool.SYSTEMD_ANALYZE.path();
+        this.machine = machine;
+        this.server = server;
+        boot();
+    }
+
+    private void boot() throws Exception {
+        Path script = Checkout.path("gateway-server/system-tests/src/test/resources/servers/boot.sh");
+        List<String> command = new ArrayList<>(machine.host().exec());
+        command.addAll(List.of(Tool.UNSHARE.path(), "--mount", "--uts", "--ipc", "--pid", "--kill-child"));
+        command.addAll(List.of("sh", "-e", script.toString(), machine.home.toString(), cgroup));
+        container = ChildProcess.command(command, Map.of());
+        container.awaitLine("booting");
+        init = ProcessHandle.of(container.pid()).orElseThrow().children().findFirst().orElseThrow();
+        sh("until systemctl -q is-active basic.target 2>/dev/null; do sleep 0.2; done");
+    }
+
+    void installArchive() throws Exception {
+        sh("""
+                mkdir -p /opt/rollcall
+                cp -R '%s' /opt/rollcall/current
+                cp /opt/rollcall/current/share/recipes/$UNIT.service /etc/systemd/system/
+                """.formatted(StockServer.installation()));
+    }
+
+    /** Does what the server's package would do, creates the volume, and enables the unit. */
+    void configure(String options) throws Exception {
+        sh("""
+                user=$(systemctl show -P User $UNIT)
+                id $user 2>/dev/null || useradd --system $user
+                install -d -o $user -g $user -m 700 /var/lib/$UNIT
+                # The checkout, which holds the server's programs, may be in a private home directory.
+                mkdir -p /opt/tools
+                echo '%s /opt/tools none bind,nofail,x-systemd.before=sysinit.target' >/etc/fstab
+                cat >/etc/default/$UNIT <<END
+                ROLLCALL_JOIN_TOKEN=%s
+                OPTIONS=%s
+                PATH=%s
+                END
+                systemctl enable $UNIT
+                systemctl start opt-tools.mount
+                """.formatted(Tool.UNPACKED, machine.environment.get("ROLLCALL_JOIN_TOKEN"), options,
+                server.searchPath().replace(Tool.UNPACKED.toString(), "/opt/tools")));
+    }
+
+    /** Starts a script as root in the container, with the variables {@code UNIT} and {@code HOST}. */
+    ChildProcess begin(String script) throws IOException {
+        return ChildProcess.command(
+                List.of(Tool.NSENTER.path(), "--all", "--target=" + init.pid(), "bash", "-ec", script),
+                Map.of("UNIT", "rollcall-" + server.label(), "HOST", machine.address(), "PATH", server.searchPath()));
+    }
+
+    /** Runs a script, which must succeed, and returns its output. */
+    String sh(String script) throws IOException, InterruptedException {
+        try (ChildProcess shell = begin(script)) {
+            await(script).atMost(Duration.ofMinutes(5)).until(() -> !shell.isAlive());
+            assertThat(shell.exitCode()).as("%s: %s", script, shell.lines()).isZero();
+            return String.join("\n", shell.lines());
+        }
+    }
+
+    String property(String name) throws IOException, InterruptedException {
+        return sh("systemctl show -P " + name + " $UNIT");
+    }
+
+    void powerCycle() throws Exception {
+        close();
+        boot();
+    }
+
+    @Override
+    public void close() throws IOException, InterruptedException {
+        try {
+            sh("journalctl --no-pager -b -n 1000");
+        } finally {
+            init.destroyForcibly();
+            container.exitCode();
+            String script = "mount -t cgroup2 cgroup2 \"$0\"; find \"$0/$1\" -type d -delete";
+            List<String> command = List.of(Tool.UNSHARE.path(), "--mount", "sh", "-ec", script, machine.home + "/cgroups", cgroup);
+            assertThat(ChildProcess.command(command, Map.of()).exitCode()).isZero();
+        }
+    }
+}
