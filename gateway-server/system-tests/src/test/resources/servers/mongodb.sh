@@ -1,8 +1,8 @@
 # See StockServer.java for the functions and variables.
 at() { HOME=$VOLUME mongosh --quiet "mongodb://$1&serverSelectionTimeoutMS=3000" --eval "disableTelemetry(); $2"; }
 
-write() { at "$HOST/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "db.written.insertOne({_id: '$1'})"; }
-keys() { at "$HOST/test?directConnection=true&readPreference=nearest" 'db.written.find().forEach(it => print(it._id))'; }
+write() { at "$HOST:${PORT:-27017}/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "db.written.insertOne({_id: '$1'})"; }
+keys() { at "$HOST:${PORT:-27017}/test?directConnection=true&readPreference=nearest" 'db.written.find().forEach(it => print(it._id))'; }
 
 # Fails until all members vote, because only then does the set survive the loss of any one of them.
 identity() {
@@ -11,6 +11,17 @@ identity() {
     if (set.members.length > 3 || set.members.some(it => it.newlyAdded)) quit(1);
     print(set.settings.replicaSetId + " " + set.members.map(it => it.host))'
 }
+
+backup() {
+  at "$HOST/?directConnection=true" 'db.fsyncLock()'
+  mkdir "$1"
+  tar -C "$VOLUME/data" --exclude=diagnostic.data -c . | tar -C "$1" -x
+  at "$HOST/?directConnection=true" 'db.fsyncUnlock()'
+}
+
+at_primary() { at "$HOST/?replicaSet=rs0" "$1"; }
+members() { at_primary 'rs.conf().members.forEach(it => print(it._id + " " + it.tags.rollcall))'; }
+retire() { at_primary "rs.remove('$1:27017')"; }
 
 convention() {
   if mkdir "$VOLUME/data"; then
