@@ -180,6 +180,12 @@ this.dir = dir;
         assertReady("a concurrent first start");
     }
 
+    long countReadyNodes() {
+        return reader.nodes().nodes().stream()
+                .filter(node -> node.status() == NodeStatus.ACTIVE && !node.joining() && !node.unready())
+                .count();
+    }
+
     String tokenFor(int id) throws Exception {
         return admin.token(namespace, "node/" + id).format();
     }
