@@ -1,9 +1,11 @@
 package io.rollcall.cli.supervisor;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -98,9 +100,8 @@ public final class Volume implements AutoCloseable {
             throw SupervisorException.refused(data() + " is a symbolic link; move the directory itself there");
         }
         try {
-            return Files.notExists(stateFile)
-                    ? VolumeState.EMPTY
-                    : JSON.readValue(Files.readAllBytes(stateFile), VolumeState.class);
+            VolumeState stored = Files.notExists(stateFile) ? VolumeState.EMPTY : JSON.readValue(stateFile.toFile(), VolumeState.class);
+return Optional.ofNullable(stored).orElseThrow(() -> new JsonParseException("expected an object"));
         } catch (JsonProcessingException e) {
             throw SupervisorException.refused(stateFile + " is damaged or from a newer release ("
                     + e.getOriginalMessage() + "). If it is damaged, delete it, and read 'rollcall volume --help'");

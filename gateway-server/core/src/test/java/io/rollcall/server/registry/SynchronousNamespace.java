@@ -21,6 +21,7 @@ public final class SynchronousNamespace {
 
     public LeaseTiming timing = TestSettings.TIMING;
     boolean hasDisk;
+    boolean isExclusive;
     BootstrapPolicy policy = BootstrapPolicy.ONCE;
 
     private NamespaceState state = NamespaceState.empty(NOW);
@@ -64,8 +65,7 @@ public final class SynchronousNamespace {
                 role,
                 policy,
                 timing,
-                hasDisk,
-                false));
+                hasDisk, isExclusive));
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
@@ -160,7 +160,6 @@ public final class SynchronousNamespace {
                 role,
                 BootstrapPolicy.ONCE,
                 timing,
-                hasDisk,
-                false));
+                hasDisk, isExclusive));
     }
 }

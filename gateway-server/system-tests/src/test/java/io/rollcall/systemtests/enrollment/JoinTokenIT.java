@@ -210,7 +210,7 @@ class JoinTokenIT {
         gateway.maintainEnrollment();
         JoinToken token = token("1-9", 1);
 
-        assertThat(replaced.enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_in_use");
+        assertThat(replaced.enrollAs(gateway, token, "node/1").error()).isEqualTo("key_replaced");
         assertThat(newKey().enrollAs(gateway, token, "node/1").identity()).isEqualTo("node/1");
     }
 
@@ -404,8 +404,8 @@ class JoinTokenIT {
             assertThat(StatsCalls.refusal(before.channel())).isNotEmpty();
             assertThat(StatsCalls.refusal(after.channel())).isEmpty();
         }
-        assertThat(old.renew(gateway, "reader/prometheus").error()).isEqualTo("not_enrolled");
-        assertThat(old.enroll(gateway, first).error()).isEqualTo("identity_in_use");
+        assertThat(old.renew(gateway, "reader/prometheus").error()).isEqualTo("key_replaced");
+        assertThat(old.enroll(gateway, first).error()).isEqualTo("key_replaced");
         new AuditLines(gateway.dataDir())
                 .await("enrollment", line -> line.path("replaced_key").asText().equals(old.fingerprint()));
     }

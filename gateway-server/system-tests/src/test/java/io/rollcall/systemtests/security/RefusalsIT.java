@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.security;
 
+import io.rollcall.v1.RecoverClusterRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -143,6 +144,7 @@ class RefusalsIT {
                     stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(2).build()));
             assertDenied(() -> stub.reportReady(
                     ReportReadyRequest.newBuilder().setNodeId(2).setEpoch(1).build()));
+assertDenied(() -> stub.recoverCluster(RecoverClusterRequest.newBuilder().setNodeId(2).build()));
             assertDenied(() -> stub.requestEpoch(
                     RequestEpochRequest.newBuilder().setNodeId(2).build()));
         }

@@ -1,5 +1,9 @@
 package io.rollcall.systemtests.supervisor;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import io.rollcall.server.tenant.state.IdentityName;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.rollcall.systemtests.harness.EnrollingGateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -195,6 +199,114 @@ class RunCommandIT {
 
         member(1, "--adopt").awaitLog("in the role restart");
         assertThat(operator.stats().bootstrapInitiated()).isTrue();
+    }
+
+    private String credentialsOf(int id) {
+        return "--credentials=" + gateway.certs().namespace("alpha").nodeDirectory(id);
+    }
+
+    private String volumeCommand(int exitCode, String name, int id, String... options) throws IOException {
+        List<String> all = new ArrayList<>(List.of("volume", name, home(id) + "/volume"));
+        all.addAll(List.of(options));
+        if (name.equals("recover")) {
+            all.addAll(List.of("--target=" + gateway.target(), credentialsOf(id)));
+        }
+        StringWriter output = new StringWriter();
+        int actual = Main.run(new PrintWriter(output), new PrintWriter(output), all.toArray(String[]::new));
+        assertThat(actual).as("%s", output).isEqualTo(exitCode);
+        return output.toString();
+    }
+
+    @Test
+    void s3_aVolume_provesItsNode_itsCluster_andItsData() throws Exception {
+        setCheck(1, "echo cluster first");
+        member(1).awaitReady().stop();
+        Path state = home(1).resolve("volume/rollcall-state");
+        String valid = Files.readString(state);
+
+        member(1, credentialsOf(2)).assertExits(1, "belongs to alpha/node/1, but the credentials to alpha/node/2");
+        member(1, "--", "sh", "-c", "exit 78").assertExits(1, "exited with status 78");
+        setCheck(1, "echo cluster restored");
+        member(1).assertExits(1, "belongs to the cluster restored, but this member to first");
+        Files.delete(home(1).resolve("volume/data/rows"));
+        member(1).assertExits(1, "data is missing");
+        for (String damaged : List.of("", "null", "{}", valid.replace("MEMBER", "LATER"), valid.replace("marks", "m"))) {
+            Files.writeString(state, damaged);
+            member(1).assertExits(1, "rollcall-state is damaged");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void s3_aRunningMember_keepsItsServer_whileAnotherProcessHasItsSession() throws Exception {
+        Run one = member(1).awaitReady();
+
+        try (GatewayClient rival = GatewayClient.builder()
+                .target(gateway.target())
+                .credentials(NodeCredentials.fromDirectory(gateway.certs().namespace("alpha").nodeDirectory(1)))
+                .build()) {
+            rival.register(NodeDescription.of("127.0.0.9", 9));
+            one.awaitLog("has an active session at 127.0.0.9");
+        }
+
+        awaitListed(1, node -> node.port() == 7001 && !node.joining());
+        assertThat(one.output.toString()).containsOnlyOnce("starting node");
+        assertThat(one.server()).isPresent();
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({
+        "replace, key was replaced or revoked",
+        "run replace, key was replaced or revoked",
+        "revoke, key was replaced or revoked",
+        "run revoke, key was replaced or revoked",
+        "revoke remove, key was replaced or revoked",
+        "remove, without the gateway",
+        "remove replace, without the gateway"
+    })
+    void s3_onlyAKeyThatIsRecordedAsBlocked_keepsAMemberFromStarting(String history, String outcome) throws Exception {
+        try (EnrollingGateway admin = EnrollingGateway.start(GatewayBuilder.in(dir.resolve("managed")))) {
+            String namespace = admin.newNamespace();
+            Path credentials = home(1).resolve("volume/credentials");
+            GatewayClient.builder().enroll(admin.token(namespace, "node/1").format(), credentials).build().close();
+            String[] options = {"--target=" + admin.gateway().target(), "--credentials=" + credentials};
+            member(1, options).awaitReady().stop();
+            Run running = null;
+            for (String step : history.split(" ", -1)) {
+                switch (step) {
+                    case "run" -> running = member(1, options).awaitReady();
+                    case "revoke" -> admin.revoke(namespace, IdentityName.node(1));
+                    case "remove" -> admin.forget(namespace, IdentityName.node(1));
+                    default -> GatewayClient.builder().enroll(admin.token(namespace, "node/1").format(), home(2).resolve("key")).build().close();
+                }
+            }
+
+            (running == null ? member(1, options) : running).awaitLog(outcome).stop();
+
+            assertThat(home(1).resolve("volume/rollcall-state")).content().contains(outcome.contains("revoked") ? "LOCKED_OUT" : "MEMBER");
+        }
+    }
+
+    @Test
+    void s4_anOperatorsRecovery_firesOnce_andTheOthersRejoinOnlyByAnExplicitStep() throws Exception {
+        Run one = member(1).awaitReady();
+        member(2).awaitReady().stop();
+        assertThat(volumeCommand(1, "recover", 2, "--yes")).contains("node 1 is listed as ready");
+        one.stop();
+        assertThat(volumeCommand(2, "recover", 2)).contains("are lost", "nothing was changed");
+        assertThat(volumeCommand(2, "rejoin", 2)).contains("nothing was changed");
+        assertThat(volumeCommand(1, "recover", 3, "--yes")).contains("is empty");
+
+        assertThat(volumeCommand(0, "recover", 2, "--yes")).contains("epoch 2 started");
+
+        assertThat(volumeCommand(1, "recover", 1, "--yes")).contains("If another member was recovered");
+        member(2).awaitLog("in the role force").awaitReady().stop();
+        member(2).awaitLog("in the role restart");
+        member(1).assertExits(1, "run 'rollcall volume rejoin'");
+        assertThat(volumeCommand(0, "rejoin", 1, "--yes")).contains("data.abandoned-1");
+        member(1).awaitLog("in the role join");
+        assertThat(home(1).resolve("volume/data.abandoned-1/rows")).exists();
     }
 
     @Test

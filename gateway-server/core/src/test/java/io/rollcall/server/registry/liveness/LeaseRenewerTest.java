@@ -55,6 +55,16 @@ class LeaseRenewerTest {
         assertThat(allocated / heartbeats).as("bytes per heartbeat").isZero();
     }
 
+    @Test
+    void s3_onlyAHeartbeat_showsThatASessionIsRunning() {
+        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, SECOND)).as("after a restart").isFalse();
+        renewOnFastPath(1);
+        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, Duration.ZERO)).as("at the first attempt").isFalse();
+        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, SECOND)).isTrue();
+        ticker.advance(SECOND);
+        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, SECOND)).isFalse();
+    }
+
     private int renewOnFastPath(int heartbeats) {
         int renewed = 0;
         for (int i = 0; i < heartbeats; i++) {
