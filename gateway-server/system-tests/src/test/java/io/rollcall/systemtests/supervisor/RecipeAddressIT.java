@@ -258,7 +258,7 @@ class RecipeAddressIT {
         machine.environment.put("ADVERTISED", address);
         machine.environment.put("HOST", colon == 0 ? machine.address() : address.substring(0, colon));
         machine.environment.put("PORT", address.substring(colon + 1));
-        machine.start();
+        machine.start("--check-timeout", "2m"); // On a busy machine, mongosh needs longer than the default.
     }
 
     /** Starts a member, and returns all listeners until it is ready, including those of a state transfer. */
