@@ -69,9 +69,11 @@ class MemberSimulationTest {
 
     private void injectFaults() {
         int stepsPerFault = random.nextInt(3, 25);
+// Rare races need many recoveries with outdated views, which the other faults would crowd out.
+List<Fault> faults = random.nextInt(3) > 0 ? List.of(Fault.values()) : List.of(Fault.POWER_FAILURE, Fault.LOST_DISK, Fault.REPLAY, Fault.REPLAY, Fault.REPLAY);
         for (int step = 0; step < FAULTY_STEPS; step++) {
             if (random.nextInt(stepsPerFault) == 0) {
-                Fault fault = any(List.of(Fault.values()));
+                Fault fault = any(faults);
                 SimulatedMachine member = any(cluster.members);
                 if (applies(fault, member)) {
                     cluster.count(fault.name());

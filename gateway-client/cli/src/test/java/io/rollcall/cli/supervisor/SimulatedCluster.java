@@ -117,6 +117,8 @@ final class SimulatedCluster {
         mayForce &= !isReady;
         if (now.session() == Session.REGISTERED) {
             gateway.publish(run.connection, decision.status(), isReady);
+        } else if (now.session() == Session.UNAVAILABLE && random.nextInt(4) == 0) {
+            gateway.leave(run.connection); // A lease expires only after its node has noticed the outage.
         } else if (now.session() == Session.EPOCH_ENDED && wasMember) {
             machine.mustNotStart = "a member of an ended epoch";
         }
@@ -144,6 +146,8 @@ final class SimulatedCluster {
         count(role.label());
         require(machine.mustNotStart == null, "a server has started on " + machine.mustNotStart);
         require(!decision.seeds().containsValue(OUTSIDER + ":1"), "a node outside the cluster has become a peer");
+        long clusters = decision.peers().stream().flatMap(peers -> peers.ready(Cluster.NONE).stream()).map(peer -> peer.cluster().id()).distinct().count();
+        require(clusters < 2, "a node has chosen between two clusters");
         require(role != Role.BOOTSTRAP || !gateway.isConfirmed, "a second cluster was bootstrapped");
         require(role != Role.FORCE || mayForce, "an operator's recovery was repeated");
         Run run = machine.run;
