@@ -84,7 +84,8 @@ class RecipeAddressIT {
         create(kind);
         for (String member : third == null ? List.of(first, second) : List.of(first, second, third)) {
             Machine machine = cluster.machine(members.size() + 1);
-            List<String> words = List.of(member.replace("ROUTE", machine.address()).split(" "));
+            List<String> words =
+                    List.of(member.replace("ROUTE", machine.address()).split(" "));
 
             Set<String> listeners = join(machine, words.get(0));
 
@@ -95,9 +96,9 @@ class RecipeAddressIT {
 
     @ParameterizedTest
     @CsvSource({
-        "ETCD, localhost:2379, [::1]:2379",
+        "ETCD, localhost:2379, [::1]:2381",
         "GALERA, localhost:3306, 127.0.1.1:3306",
-        "MONGODB, localhost:27017, 127.0.1.1:27017"
+        "MONGODB, localhost:27017, 127.0.1.1:27018"
     })
     void loopbackAddresses_formAClusterOnOneMachine(StockServer kind, String first, String second) throws Exception {
         create(kind);
@@ -177,6 +178,7 @@ class RecipeAddressIT {
         create(StockServer.GALERA);
         Machine machine = cluster.machine(1);
         append(machine, "my.cnf", "wsrep_provider_options='gmcast.listen_addr=tcp://0.0.0.0:4567'");
+        append(machine, "my.cnf", "socket=" + machine.home + "/other\n[client]\nhost=elsewhere");
         machine.environment.put("SERVER_OPTIONS", "--bind-address=10.2.0.1");
 
         assertThat(join(machine, "10.0.0.1:3306")).containsOnly("0.0.0.0:4567", "10.2.0.1:3306");
@@ -310,7 +312,8 @@ class RecipeAddressIT {
     }
 
     private static void append(Machine machine, String file, String text) throws IOException {
-        Files.writeString(machine.home.resolve(file), text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(
+                machine.home.resolve(file), text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     private static String shell(Machine machine, String script) throws InterruptedException {
@@ -319,7 +322,9 @@ class RecipeAddressIT {
 
     private static String run(Machine machine, List<String> command) throws InterruptedException {
         try (ChildProcess process = machine.runOnHost(command)) {
-            assertThat(process.exitCode()).as("%s: %s", command, process.lines()).isZero();
+            assertThat(process.exitCode())
+                    .as("%s: %s", command, process.lines())
+                    .isZero();
             return String.join("\n", process.lines());
         }
     }
