@@ -98,7 +98,7 @@ class RecipeAddressIT {
     @CsvSource({
         "ETCD, localhost:2379, [::1]:2381",
         "GALERA, localhost:3306, 127.0.1.1:3306",
-        "MONGODB, localhost:27017, 127.0.1.1:27018"
+        "MONGODB, localhost:27017, 127.0.1.1:27017"
     })
     void loopbackAddresses_formAClusterOnOneMachine(StockServer kind, String first, String second) throws Exception {
         create(kind);

@@ -66,7 +66,6 @@ class RecipeSettingsIT {
             GALERA  | in_file skip-networking                      | 78 | remove skip-networking
             GALERA  | in_file basedir=/missing                     | 75 | FATAL ERROR: Could not find
             GALERA  | server --wsrep-cluster-name=orders           | 78 | option --wsrep-cluster-name
-            MONGODB | ROLLCALL_HOST=127.0.0.2 join localhost:5000  | 78 | need different ports
             MONGODB | server --port 5001                           | 78 | option --port
             MONGODB | server --replSet=other                       | 78 | MONGODB_REPLICA_SET
             MONGODB | in_yaml "replication: {replSetName: other}"  | 78 | MONGODB_REPLICA_SET=other
