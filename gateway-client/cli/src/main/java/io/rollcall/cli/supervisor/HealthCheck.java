@@ -15,6 +15,9 @@ final class HealthCheck {
     /** The number of failures in a row that make a server unready. */
     private static final int MAX_FAILURES = 3;
 
+    /** A check that cannot be started proves nothing, but a server must not stay listed without checks forever. */
+    private static final int MAX_SKIPPED_CHECKS = 60;
+
     private static final int FAILURES_PER_LOG_LINE = 10;
     private static final Duration STARTUP_INTERVAL = Duration.ofSeconds(1);
     private static final Pattern LEADER = Pattern.compile("leader ([1-9][0-9]{0,17})");
@@ -25,6 +28,7 @@ final class HealthCheck {
     private boolean hasPassed;
     private String cluster = "";
     private long failures;
+    private long skippedChecks;
     private long lostQuorumReports;
     private OptionalLong leaderTerm = OptionalLong.empty();
 
@@ -44,6 +48,9 @@ final class HealthCheck {
             find(CLUSTER, result.lines()).findFirst().ifPresent(id -> cluster = id);
             if (result.status() == 0) {
                 recordSuccess(result.lines());
+            } else if (result.couldNotStart() && isReady() && skippedChecks < MAX_SKIPPED_CHECKS) {
+                skippedChecks++;
+                log.accept("the server stays ready for now, although the check cannot start: " + result.describe());
             } else {
                 recordFailure(result.describe(), result.lines().contains("quorum lost"));
             }
@@ -53,11 +60,12 @@ final class HealthCheck {
     }
 
     private void recordSuccess(List<String> lines) {
-        if (!isReady()) {
+        if (!isReady() || skippedChecks > 0) {
             log.accept("the check passed");
         }
         hasPassed = true;
         failures = 0;
+        skippedChecks = 0;
         lostQuorumReports = 0;
         leaderTerm = find(LEADER, lines).mapToLong(Long::parseLong).findFirst();
     }

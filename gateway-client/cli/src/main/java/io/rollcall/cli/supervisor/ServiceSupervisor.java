@@ -30,6 +30,7 @@ public final class ServiceSupervisor {
                     deregister();
                 } else if (session == null) {
                     register();
+                    node.manager().reportStarted();
                 }
             }
         } finally {

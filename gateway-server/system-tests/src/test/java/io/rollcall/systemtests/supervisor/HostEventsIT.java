@@ -3,24 +3,8 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.devcerts.DevCerts;
-import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.Tool;
-import io.rollcall.systemtests.distribution.Distribution;
-import io.rollcall.systemtests.harness.ChildProcess;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,12 +15,15 @@ class HostEventsIT {
     enum Event {
         SIGHUP("kill -HUP $main"),
         SIGUSR1("kill -USR1 $main"),
-        OTHER_SIGNALS("for name in USR2 QUIT ALRM PIPE WINCH CHLD URG TSTP CONT; do kill -$name $main; sleep 0.1; done"),
+        OTHER_SIGNALS(
+                "for name in USR2 QUIT ALRM PIPE WINCH CHLD URG TSTP CONT; do kill -$name $main; sleep 0.1; done"),
         // The helper of another Java version exits in the same way.
         JAVA_UPDATE("ln -sf /bin/false \"$(dirname \"$(readlink /proc/$main/exe)\")/../lib/jspawnhelper\""),
         ROLLCALL_UPDATE("cd /opt/rollcall/current; for file in lib/*.* bin/*; do rm $file; echo other >$file; done"),
         MISSING_RECIPE("cd /opt/rollcall; mv current away; sleep 8", "mv /opt/rollcall/away /opt/rollcall/current"),
-        PROCESS_LIMIT("runuser -u etcd -- prlimit --pid $main --nproc=1:; sleep 8", "runuser -u etcd -- prlimit --pid $main --nproc=4096:"),
+        PROCESS_LIMIT(
+                "runuser -u etcd -- prlimit --pid $main --nproc=1:; sleep 8",
+                "runuser -u etcd -- prlimit --pid $main --nproc=4096:"),
         SYSTEMD_UPDATE("systemctl daemon-reexec; systemctl restart systemd-journald"),
         // Unlike a restart, a stop closes the services' streams.
         CLOSED_LOG("systemctl stop 'systemd-journald*'; systemctl start systemd-journald");
@@ -67,12 +54,16 @@ class HostEventsIT {
             String main = "main=" + host.property("MainPID") + "; ";
 
             host.sh(main + event.begin);
-            assertThat(cluster.countReadyNodes()).as("ready nodes during the event").isOne();
+            assertThat(cluster.countReadyNodes())
+                    .as("ready nodes during the event")
+                    .isOne();
             host.sh(main + event.end);
             // A defragmentation makes etcd write to its log.
             host.sh("for round in 1 2 3 4 5 6; do etcdctl --endpoints=$HOST:2379 defrag; sleep 1; done");
             assertThat(host.sh("pgrep -ox etcd")).as("the server's process").isEqualTo(server);
-            assertThat(cluster.countReadyNodes()).as("ready nodes after the event").isOne();
+            assertThat(cluster.countReadyNodes())
+                    .as("ready nodes after the event")
+                    .isOne();
             assertThat(host.sh("journalctl -u $UNIT")).doesNotContain("the server is not ready");
 
             // The supervisor must still run checks, and load the code that reconnects and stops.

@@ -1,29 +1,19 @@
 package io.rollcall.systemtests.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.Tool;
-import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks what a server inherits through the installed launcher. Without a volume, it starts without a gateway. */
 class ServerEnvironmentIT {
@@ -37,10 +27,14 @@ class ServerEnvironmentIT {
     @Test
     void theServer_receivesTheHostsEnvironment_whichDoesNotAffectTheSupervisor() throws Exception {
         for (String script : List.of("bin/rollcall", "lib/launcher.sh")) {
-            Pattern.compile("\\b([a-z_]+)=").matcher(Files.readString(StockServer.installation().resolve(script)))
-                    .results().forEach(variable -> environment.put(variable.group(1), "inherited"));
+            Pattern.compile("\\b([a-z_]+)=")
+                    .matcher(Files.readString(StockServer.installation().resolve(script)))
+                    .results()
+                    .forEach(variable -> environment.put(variable.group(1), "inherited"));
         }
-        Files.createSymbolicLink(Files.createDirectory(dir.resolve("bin")).resolve("java"), Files.copy(Path.of("/usr/bin/false"), dir.resolve("bin/old")));
+        Files.createSymbolicLink(
+                Files.createDirectory(dir.resolve("bin")).resolve("java"),
+                Files.copy(Path.of("/usr/bin/false"), dir.resolve("bin/old")));
         Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"11.0.22\"\n");
         environment.putAll(Map.of(
                 "JAVA_HOME", dir.toString(),
@@ -57,14 +51,18 @@ class ServerEnvironmentIT {
                 "unset LC_ALL; sh -c env | sort >expected; NOTIFY_SOCKET=/missing",
                 "sh -c 'env | sort | comm -3 expected -'");
 
-        assertThat(output).map(String::strip).containsExactly("ROLLCALL_HOST=127.0.0.1", "ROLLCALL_NODE_ID=1", "ROLLCALL_PORT=7001");
+        assertThat(output)
+                .map(String::strip)
+                .containsExactly("ROLLCALL_HOST=127.0.0.1", "ROLLCALL_NODE_ID=1", "ROLLCALL_PORT=7001");
     }
 
     @Test
     @Tag("long")
     void theServer_inheritsNoBlockedOrIgnoredSignal_exceptFromNohup() throws Exception {
         // The C library reserves the signals 32 and 33, so the patterns allow any state for them.
-        assertThat(String.join(" ", run("env --default-signal=HUP --ignore-signal=INT,PIPE,TSTP --block-signal=USR1", SIGNALS)))
+        assertThat(String.join(
+                        " ",
+                        run("env --default-signal=HUP --ignore-signal=INT,PIPE,TSTP --block-signal=USR1", SIGNALS)))
                 .matches("SigBlk:\t0+ SigIgn:\t0+(18)?0{7}");
         assertThat(String.join(" ", run("nohup", SIGNALS))).matches("SigBlk:\t0+ SigIgn:\t0+(18)?0{6}1");
     }
@@ -78,10 +76,13 @@ class ServerEnvironmentIT {
                 %s "$0/bin/rollcall" run --target 127.0.0.1:1 --credentials certs/alpha/node-1 \\
                   --address 127.0.0.1:7001 --check false -- %s 2>&1 | cat
                 """.formatted(prefix, server);
-        try (ChildProcess run = ChildProcess.command(List.of("sh", "-c", script, StockServer.installation().toString(), dir.toString()), environment)) {
+        try (ChildProcess run = ChildProcess.command(
+                List.of("sh", "-c", script, StockServer.installation().toString(), dir.toString()), environment)) {
             run.exitCode();
             assertThat(run.lines()).anyMatch(line -> line.contains("the server exited with status 0"));
-            return run.lines().stream().filter(line -> !line.startsWith("rollcall: ")).toList();
+            return run.lines().stream()
+                    .filter(line -> !line.startsWith("rollcall: "))
+                    .toList();
         }
     }
 }

@@ -3,27 +3,16 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.devcerts.DevCerts;
-import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
-import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs real systemd in a container on a {@link Machine}'s network, and sets up a recipe's unit as the guide does. */
 final class SystemdHost implements AutoCloseable {
@@ -47,7 +36,11 @@ final class SystemdHost implements AutoCloseable {
         command.addAll(List.of("sh", "-e", script.toString(), machine.home.toString(), cgroup));
         container = ChildProcess.command(command, Map.of());
         container.awaitLine("booting");
-        init = ProcessHandle.of(container.pid()).orElseThrow().children().findFirst().orElseThrow();
+        init = ProcessHandle.of(container.pid())
+                .orElseThrow()
+                .children()
+                .findFirst()
+                .orElseThrow();
         sh("until systemctl -q is-active basic.target 2>/dev/null; do sleep 0.2; done");
     }
 
@@ -75,8 +68,11 @@ final class SystemdHost implements AutoCloseable {
                 END
                 systemctl enable $UNIT
                 systemctl start opt-tools.mount
-                """.formatted(Tool.UNPACKED, machine.environment.get("ROLLCALL_JOIN_TOKEN"), options,
-                server.searchPath().replace(Tool.UNPACKED.toString(), "/opt/tools")));
+                """.formatted(
+                        Tool.UNPACKED,
+                        machine.environment.get("ROLLCALL_JOIN_TOKEN"),
+                        options,
+                        server.searchPath().replace(Tool.UNPACKED.toString(), "/opt/tools")));
     }
 
     /** Starts a script as root in the container, with the variables {@code UNIT} and {@code HOST}. */
@@ -112,7 +108,8 @@ final class SystemdHost implements AutoCloseable {
             init.destroyForcibly();
             container.exitCode();
             String script = "mount -t cgroup2 cgroup2 \"$0\"; find \"$0/$1\" -type d -delete";
-            List<String> command = List.of(Tool.UNSHARE.path(), "--mount", "sh", "-ec", script, machine.home + "/cgroups", cgroup);
+            List<String> command =
+                    List.of(Tool.UNSHARE.path(), "--mount", "sh", "-ec", script, machine.home + "/cgroups", cgroup);
             assertThat(ChildProcess.command(command, Map.of()).exitCode()).isZero();
         }
     }

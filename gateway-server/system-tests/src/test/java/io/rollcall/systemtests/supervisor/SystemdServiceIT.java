@@ -1,24 +1,13 @@
 package io.rollcall.systemtests.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.rollcall.devcerts.DevCerts;
-import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +58,8 @@ class SystemdServiceIT {
             }
             awaitReady(cluster, 3);
             for (SystemdHost host : hosts) {
-                assertThat(host.sh("mariadb -BNe 'SELECT id FROM test.written'").lines()).containsAll(keys);
+                assertThat(host.sh("mariadb -BNe 'SELECT id FROM test.written'").lines())
+                        .containsAll(keys);
             }
         }
     }
@@ -91,7 +81,11 @@ class SystemdServiceIT {
             host.sh("touch /run/stop-writing");
         }
 
-        List<String[]> writes = writers.stream().flatMap(writer -> writer.lines().stream()).sorted().map(line -> line.split(" ")).toList();
+        List<String[]> writes = writers.stream()
+                .flatMap(writer -> writer.lines().stream())
+                .sorted()
+                .map(line -> line.split(" "))
+                .toList();
         long pause = 0;
         for (int i = 1; i < writes.size(); i++) {
             pause = Math.max(pause, Long.parseLong(writes.get(i)[0]) - Long.parseLong(writes.get(i - 1)[0]));
@@ -118,7 +112,8 @@ class SystemdServiceIT {
 
     @ParameterizedTest
     @EnumSource
-    void theDebianPackagesUnit_runsAsInstalled_survivesAnUpgrade_andStopsOnRemoval(StockServer server) throws Exception {
+    void theDebianPackagesUnit_runsAsInstalled_survivesAnUpgrade_andStopsOnRemoval(StockServer server)
+            throws Exception {
         String install = "dpkg -i '" + Distribution.released("rollcall_VERSION_all.deb") + "'";
         try (ServerCluster cluster = ServerCluster.inNetwork(server, dir);
                 SystemdHost host = new SystemdHost(cluster.machine(1), server)) {
@@ -144,6 +139,7 @@ class SystemdServiceIT {
     }
 
     private static void awaitReady(ServerCluster cluster, int members) {
-        ServerCluster.eventually("ready members", () -> assertThat(cluster.countReadyNodes()).isEqualTo(members));
+        ServerCluster.eventually(
+                "ready members", () -> assertThat(cluster.countReadyNodes()).isEqualTo(members));
     }
 }

@@ -1,0 +1,36 @@
+package io.rollcall.cli.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class HealthCheckTest {
+    private static final Duration TIME = Duration.ofMinutes(1);
+
+    private final HealthCheck check =
+            new HealthCheck(new Recipe(List.of("true"), "$CHECK", Optional.empty(), TIME, TIME, TIME), message -> {});
+
+    @Test
+    void aCheckThatCannotStart_keepsAServerReady_butNotForever() throws InterruptedException {
+        assertThat(isReadyAfter(1, "/missing")).isFalse();
+        assertThat(isReadyAfter(1, "true")).isTrue();
+        assertThat(isReadyAfter(3, "/dev/null")).isTrue();
+        assertThat(isReadyAfter(3, "too long for exec".repeat(100_000))).isTrue();
+        assertThat(isReadyAfter(3, "false")).isFalse();
+
+        assertThat(isReadyAfter(1, "true")).isTrue();
+        assertThat(isReadyAfter(62, "/missing")).isTrue();
+        assertThat(isReadyAfter(1, "/missing")).isFalse();
+    }
+
+    private boolean isReadyAfter(int attempts, String command) throws InterruptedException {
+        for (int i = 0; i < attempts; i++) {
+            check.run(Map.of("CHECK", command));
+        }
+        return check.isReady();
+    }
+}
