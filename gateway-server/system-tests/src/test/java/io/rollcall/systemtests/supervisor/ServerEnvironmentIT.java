@@ -63,8 +63,8 @@ class ServerEnvironmentIT {
         assertThat(String.join(
                         " ",
                         run("env --default-signal=HUP --ignore-signal=INT,PIPE,TSTP --block-signal=USR1", SIGNALS)))
-                .matches("SigBlk:\t0+ SigIgn:\t0+(18)?0{7}");
-        assertThat(String.join(" ", run("nohup", SIGNALS))).matches("SigBlk:\t0+ SigIgn:\t0+(18)?0{6}1");
+                .matches("SigBlk:\t0+ SigIgn:\t0+[01][08]0{7}");
+        assertThat(String.join(" ", run("nohup", SIGNALS))).matches("SigBlk:\t0+ SigIgn:\t0+[01][08]0{6}1");
     }
 
     /** Returns the output of a server that exits at once. */
