@@ -1,11 +1,12 @@
 package io.rollcall.systemtests.supervisor;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.rollcall.systemtests.supervisor.ServerCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.systemtests.harness.GuideText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import io.rollcall.systemtests.harness.GuideText;
 
 /** Runs the commands in the guide's section "Disasters". {@link Machine} takes the place of systemd. */
 record DisasterGuide(StockServer server) {
@@ -51,18 +52,27 @@ record DisasterGuide(StockServer server) {
     }
 
     static void awaitReady(Machine machine) {
-        assertThat(becomesReady(machine)).as("node %d is ready: %s", machine.id, machine.log()).isTrue();
+        assertThat(becomesReady(machine))
+                .as("node %d is ready: %s", machine.id, machine.log())
+                .isTrue();
     }
 
     /** Waits until the node is either ready or refused. */
     static boolean becomesReady(Machine machine) {
         String passed = "rollcall: the check passed";
-        eventually("the start of node " + machine.id, () -> assertThat(machine.isRefused() || machine.log().contains(passed)).isTrue());
+        eventually("the start of node " + machine.id, () -> assertThat(
+                        machine.isRefused() || machine.log().contains(passed))
+                .isTrue());
         return machine.log().contains(passed);
     }
 
     private static String block(String heading, int index) {
-        return CODE_BLOCK.matcher(GuideText.section("servers.md", heading)).results().toList().get(index).group(1);
+        return CODE_BLOCK
+                .matcher(GuideText.section("servers.md", heading))
+                .results()
+                .toList()
+                .get(index)
+                .group(1);
     }
 
     private void run(Machine machine, String block) throws Exception {
@@ -73,7 +83,11 @@ record DisasterGuide(StockServer server) {
                 machine.terminate();
                 machine.awaitExit();
             } else if (!line.contains("#") || line.endsWith("# " + server.label())) {
-                machine.call("bash", "-euc", PRELUDE + line, StockServer.installation().toString());
+                machine.call(
+                        "bash",
+                        "-euc",
+                        PRELUDE + line,
+                        StockServer.installation().toString());
             }
         }
     }

@@ -1,16 +1,17 @@
 package io.rollcall.systemtests.supervisor;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.rollcall.systemtests.supervisor.ServerCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.testing.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
-import io.rollcall.server.testing.Tool;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -64,7 +65,8 @@ class DisasterGuideIT {
         for (Machine machine : cluster.machines) {
             cluster.move(machine);
         }
-        eventually("the suspicion of all members", () -> assertThat(cluster.countReadyNodes()).isZero());
+        eventually("the suspicion of all members", () -> assertThat(cluster.countReadyNodes())
+                .isZero());
         guide.recover(first);
         guide.rejoin(others);
         cluster.assertReady("a change of all addresses");
@@ -109,7 +111,8 @@ class DisasterGuideIT {
 
         cluster.resetByForce(dir.resolve("operator"));
         for (Machine machine : cluster.machines) {
-            eventually("the refusal of an ended epoch", () -> assertThat(machine.isRefused()).isTrue());
+            eventually("the refusal of an ended epoch", () -> assertThat(machine.isRefused())
+                    .isTrue());
         }
         guide.stop(cluster.machines);
         guide.recover(first);
@@ -151,7 +154,9 @@ class DisasterGuideIT {
         Path ownData = Files.move(data, dir.resolve("own-data"));
         Files.move(spare.volume.resolve("data"), data);
         first.start();
-        assertThat(DisasterGuide.becomesReady(first)).as("ready with the drill's data").isFalse();
+        assertThat(DisasterGuide.becomesReady(first))
+                .as("ready with the drill's data")
+                .isFalse();
         assertThat(first.log()).contains("belongs to the cluster");
 
         first.kill();

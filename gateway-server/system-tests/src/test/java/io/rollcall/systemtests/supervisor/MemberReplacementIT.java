@@ -1,13 +1,14 @@
 package io.rollcall.systemtests.supervisor;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.rollcall.systemtests.supervisor.ServerCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,7 +62,8 @@ class MemberReplacementIT {
 
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "MONGODB"})
-    void s3_aMemberThatEnrollsAgainOnAnUnmountedVolume_isRefused_untilTheOldOneIsRetired(StockServer server) throws Exception {
+    void s3_aMemberThatEnrollsAgainOnAnUnmountedVolume_isRefused_untilTheOldOneIsRetired(StockServer server)
+            throws Exception {
         form(server);
         Machine third = cluster.machine(3);
         // After a clean stop, the gateway does not list the address, so only the recipe can refuse it.
@@ -84,7 +86,9 @@ class MemberReplacementIT {
         machine.environment.put("ROLLCALL_JOIN_TOKEN", cluster.tokenFor(4));
         try {
             machine.start();
-            eventually("a refusal or a change", () -> assertThat(machine.isRefused() || !witness.call("members").equals(members)).isTrue());
+            eventually("a refusal or a change", () -> assertThat(
+                            machine.isRefused() || !witness.call("members").equals(members))
+                    .isTrue());
             assertThat(witness.call("members")).isEqualTo(members);
             assertThat(machine.log()).contains("already has the address");
         } finally {
@@ -103,7 +107,9 @@ class MemberReplacementIT {
 
         third.start();
 
-        assertThat(DisasterGuide.becomesReady(third)).as("a second cluster is ready").isFalse();
+        assertThat(DisasterGuide.becomesReady(third))
+                .as("a second cluster is ready")
+                .isFalse();
         assertThat(third.log()).contains("belongs to the cluster");
         third.kill();
         new DisasterGuide(StockServer.ETCD).rejoin(List.of(third));
@@ -117,7 +123,8 @@ class MemberReplacementIT {
         Machine primary = order.get(0);
         Machine lagging = order.get(1);
         Machine replaced = order.get(2);
-        String member = "const set = rs.conf(); const member = set.members.find(it => it.tags.rollcall == " + replaced.id + ");";
+        String member = "const set = rs.conf(); const member = set.members.find(it => it.tags.rollcall == "
+                + replaced.id + ");";
         primary.call("at_primary", member + "member.priority = 0.5; member.tags.rack = 'b'; rs.reconfig(set)");
         lagging.host().cutOff(true);
         cluster.write(primary);
@@ -130,12 +137,20 @@ class MemberReplacementIT {
 
         // Five attempts to reach a primary take several election timeouts.
         eventually("an election or five attempts", () -> assertThat(isPrimary(lagging)
-                || replaced.log().lines().filter(line -> line.matches("Mongo\\w+Error.*")).count() >= 5).isTrue());
+                        || replaced.log()
+                                        .lines()
+                                        .filter(line -> line.matches("Mongo\\w+Error.*"))
+                                        .count()
+                                >= 5)
+                .isTrue());
         assertThat(cluster.lostOn(lagging)).isNotEmpty();
-        assertThat(isPrimary(lagging)).as("a member that lacks an acknowledged write is the primary").isFalse();
+        assertThat(isPrimary(lagging))
+                .as("a member that lacks an acknowledged write is the primary")
+                .isFalse();
         primary.host().cutOff(false);
         cluster.assertReady("the primary's return");
-        assertThat(primary.call("at_primary", member + "member.priority + ' ' + member.tags.rack")).containsExactly("0.5 b");
+        assertThat(primary.call("at_primary", member + "member.priority + ' ' + member.tags.rack"))
+                .containsExactly("0.5 b");
     }
 
     @Test
@@ -147,7 +162,9 @@ class MemberReplacementIT {
 
         primary.call("retire", removed.address());
 
-        eventually("three checks", () -> assertThat(removed.log().contains("the server is not ready") || primary.call("members").size() == 3).isTrue());
+        eventually("three checks", () -> assertThat(removed.log().contains("the server is not ready")
+                        || primary.call("members").size() == 3)
+                .isTrue());
         assertThat(primary.call("members")).hasSize(2);
         assertThat(removed.log()).contains("was removed from the replica set");
         DisasterGuide guide = new DisasterGuide(StockServer.MONGODB);
@@ -157,11 +174,14 @@ class MemberReplacementIT {
     }
 
     private List<Machine> primaryFirst() throws InterruptedException {
-        int id = Integer.parseInt(cluster.machine(1).call("at_primary", "db.hello().tags.rollcall").get(0));
+        int id = Integer.parseInt(cluster.machine(1)
+                .call("at_primary", "db.hello().tags.rollcall")
+                .get(0));
         return List.of(cluster.machine(id), cluster.machine(id % 3 + 1), cluster.machine((id + 1) % 3 + 1));
     }
 
     private static boolean isPrimary(Machine machine) throws InterruptedException {
-        return machine.call("at", machine.address() + "/?directConnection=true", "db.hello().isWritablePrimary").contains("true");
+        return machine.call("at", machine.address() + "/?directConnection=true", "db.hello().isWritablePrimary")
+                .contains("true");
     }
 }
