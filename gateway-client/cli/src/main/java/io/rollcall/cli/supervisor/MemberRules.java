@@ -24,6 +24,7 @@ import java.util.OptionalInt;
  */
 final class MemberRules {
     private static final Duration GATEWAY_WAIT = Duration.ofSeconds(10);
+    private static final Duration SLOW_GATEWAY_WAIT = Duration.ofMinutes(1);
     private static final Duration DONOR_WAIT = Duration.ofMinutes(1);
 
     /** How long a serial restart waits for a member that cannot find out whether others are ready. */
@@ -75,7 +76,7 @@ final class MemberRules {
         }
         return switch (now.session()) {
             case NONE -> register();
-            case UNAVAILABLE, CONTESTED, DUPLICATE -> withoutGateway();
+            case CONNECTING, UNAVAILABLE, CONTESTED, DUPLICATE -> withoutGateway();
             case REGISTERED -> withGateway(now.view().orElseThrow());
             case EPOCH_ENDED -> state.phase().keepsData() ? retire(Phase.ENDED) : startOver();
             case EVICTED -> act(Action.REFUSE, "this node was evicted");
@@ -128,13 +129,15 @@ final class MemberRules {
             if (now.hasData()) {
                 state = state.in(Phase.ADOPTING, new Cluster(namespace.epoch(), "adopted", ""));
             }
+        } else if (!state.host().equals(self.address().host())) {
+            state = state.with(Mark.NEEDS_GATEWAY, true); // Only the gateway can distinguish a move from a copy.
         }
         state = state.usedBy(self.name(), self.address().host());
         return act(Action.REGISTER, state.phase() == Phase.ADOPTING ? "adopting the volume's data" : "");
     }
 
     private Decision withoutGateway() {
-        boolean isContested = now.session() != Session.UNAVAILABLE;
+        boolean isContested = now.session() == Session.CONTESTED || now.session() == Session.DUPLICATE;
         if (isContested) {
             state = state.with(Mark.NEEDS_GATEWAY, true);
         }
@@ -147,7 +150,8 @@ final class MemberRules {
         if (now.session() == Session.DUPLICATE) {
             return retire(Phase.COPY);
         }
-        if (now.uptime().compareTo(GATEWAY_WAIT) < 0 || isContested) {
+Duration patience = now.session() == Session.CONNECTING ? SLOW_GATEWAY_WAIT : GATEWAY_WAIT;
+        if (now.uptime().compareTo(patience) < 0 || isContested) {
             return act(Action.WAIT, isContested ? "waiting for this node's other session to be suspected" : "");
         }
         return mayRestart() && !state.has(Mark.NEEDS_GATEWAY)

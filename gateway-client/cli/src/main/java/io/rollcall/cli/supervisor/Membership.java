@@ -1,5 +1,6 @@
 package io.rollcall.cli.supervisor;
 
+import java.util.Set;
 import io.rollcall.cli.supervisor.Observation.Health;
 import io.rollcall.cli.supervisor.Observation.Session;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
@@ -16,6 +17,8 @@ import java.util.Optional;
 
 /** A member's session with the gateway. No method blocks or fails in an outage, because the server must keep running. */
 final class Membership {
+    private static final Set<String> OVERLOAD = Set.of("DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED");
+
     private final LocalNode node;
     private final MemberSession session;
     private final ExclusiveClaim claim;
@@ -55,7 +58,8 @@ final class Membership {
         } else if (claim.isContested()) {
             return claim.isDuplicate() ? Session.DUPLICATE : Session.CONTESTED;
         }
-        return Session.UNAVAILABLE;
+boolean hasFailed = loop.outage().filter(cause -> !OVERLOAD.contains(cause.code())).isPresent();
+return hasFailed ? Session.UNAVAILABLE : Session.CONNECTING;
     }
 
     /** Sends the status in the background if it has changed. */

@@ -29,6 +29,8 @@ record Observation(
 
     enum Session {
         NONE,
+        /** The gateway has not responded yet, but it or this machine may only be slow. */
+        CONNECTING,
         /** The gateway is unreachable, or its refusal proves nothing, because it may have lost data. */
         UNAVAILABLE,
         /** Another session of this node is active. It may be left over from a crash. */

@@ -142,7 +142,7 @@ List<Fault> faults = random.nextInt(3) > 0 ? List.of(Fault.values()) : List.of(F
             case COPIED_VOLUME -> startCopy(member);
             case DISPLACED_MEMBER -> displace(member);
             case SWAPPED_CREDENTIALS ->
-                intrude(member.copyAs(member.id == 1 ? 2 : 1, "swapped"), "another node's volume");
+                intrude(member.copyAs(member.id == 1 ? 2 : 1, member.host), "another node's volume");
             case UNMOUNTED_DATA, UNMOUNTED_VOLUME -> unmount(member, fault == Fault.UNMOUNTED_VOLUME);
             case OUTSIDER ->
                 listReady(9, SimulatedCluster.OUTSIDER, cluster.usesRecovery() ? any(List.of("", "other")) : "");
@@ -177,7 +177,7 @@ List<Fault> faults = random.nextInt(3) > 0 ? List.of(Fault.values()) : List.of(F
     private void replace(SimulatedMachine member) {
         cluster.crash(member);
         if (member.state.phase() == Phase.MEMBER && member.data != null) {
-            SimulatedMachine old = member.copyAs(member.id, "replaced");
+            SimulatedMachine old = member.copyAs(member.id, member.host);
             old.isKeyReplaced = true;
             intrude(old, "a replaced machine");
             old.isKeyReplaced = false;
@@ -185,11 +185,11 @@ List<Fault> faults = random.nextInt(3) > 0 ? List.of(Fault.values()) : List.of(F
         member.empty(!cluster.options.holdsCredentials());
     }
 
-    /** The copy loses the gateway after its first refusal, and later tries until it is refused for good. */
+    /** A copy with the same address reaches the gateway once before an outage. Any other one starts in the outage. */
     private void startCopy(SimulatedMachine member) {
-        SimulatedMachine copy = member.copyAs(member.id, "copy");
+        SimulatedMachine copy = member.copyAs(member.id, random.nextBoolean() ? "copy" : member.host);
         copy.mustNotStart = "a copy";
-        reboot(copy, true, 3);
+        reboot(copy, copy.host.equals(member.host), 3);
         reboot(copy, false, 5);
         intrude(copy, "a copy");
     }
