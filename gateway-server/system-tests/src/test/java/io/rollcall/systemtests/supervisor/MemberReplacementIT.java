@@ -135,14 +135,9 @@ class MemberReplacementIT {
         replaced.start();
         replaced.awaitLog("in the role join");
 
-        // Five attempts to reach a primary take several election timeouts.
-        eventually("an election or five attempts", () -> assertThat(isPrimary(lagging)
-                        || replaced.log()
-                                        .lines()
-                                        .filter(line -> line.matches("Mongo\\w+Error.*"))
-                                        .count()
-                                >= 5)
-                .isTrue());
+        // The recipe tries to reach a primary for a minute, which is several election timeouts.
+        eventually("the end of the attempt", () -> assertThat(replaced.log())
+                .containsAnyOf("rollcall: the server exited", "rollcall: the check passed"));
         assertThat(cluster.lostOn(lagging)).isNotEmpty();
         assertThat(isPrimary(lagging))
                 .as("a member that lacks an acknowledged write is the primary")
