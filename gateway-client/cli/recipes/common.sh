@@ -5,6 +5,11 @@
 refuse() { echo "$*" >&2 && exit 78; }
 retry_later() { echo "$*" >&2 && exit 75; }
 
+# The supervisor takes any file for data, even a placeholder in a mount point.
+refuse_missing_data() {
+  refuse "this member's data is missing from $ROLLCALL_DATA; mount it. If it is lost, run 'rollcall volume rejoin'."
+}
+
 # refuse_options NAMES ADVICE [OPTION]...: refuses any option whose name matches the regular expression.
 refuse_options() {
   local pattern="^--?($1)(=|\$)" advice=$2 option

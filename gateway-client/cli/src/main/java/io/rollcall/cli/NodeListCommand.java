@@ -132,6 +132,7 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
         return text(status, "bootstrap_policy").equals("once")
                 ? "First " + Consequences.INSTEAD_OF_A_RESET
                         + ". If the cluster keeps its state only in memory, set its bootstrap policy to when-empty."
+                        + " The console lists any further options."
                 : "A waiting node creates a new cluster, unless the members have disks or are still running."
                         + " Its log states the time left, and how to end the wait.";
     }

@@ -57,7 +57,7 @@ final class RunCommand extends GatewayCommand {
             paramLabel = "CMD",
             required = true,
             description =
-                    "Shell command that exits with 0 while the server works. It may print 'cluster ID', 'leader TERM' or 'quorum lost'.")
+                    "Shell command that exits with 0 while the server works. It may print 'cluster-id ID', 'leader TERM' or 'quorum lost'.")
     private String check = "";
 
     @Option(

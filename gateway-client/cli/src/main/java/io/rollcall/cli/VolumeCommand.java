@@ -116,7 +116,7 @@ final class VolumeCommand {
             footer = "  rollcall volume rejoin /var/lib/rollcall-etcd")
     static final class Rejoin implements Callable<Integer> {
         private static final List<String> CONSEQUENCES = List.of(
-                "The cluster loses the writes that only this member has. If its data is only not mounted, mount it instead.",
+                "The cluster loses the writes that only this member has. If its data is only not mounted, mount it instead, because it must never return afterward.",
                 "Check that another member is ready. After a reset, this node would create an empty cluster.");
 
         @Parameters(paramLabel = "DIR", description = DIRECTORY)

@@ -21,7 +21,7 @@ final class HealthCheck {
     private static final int FAILURES_PER_LOG_LINE = 10;
     private static final Duration STARTUP_INTERVAL = Duration.ofSeconds(1);
     private static final Pattern LEADER = Pattern.compile("leader ([1-9][0-9]{0,17})");
-    private static final Pattern CLUSTER = Pattern.compile("cluster (" + Cluster.ID + ")");
+    private static final Pattern CLUSTER = Pattern.compile("cluster-id (" + Cluster.ID + ")");
 
     private final Recipe recipe;
     private final Consumer<String> log;

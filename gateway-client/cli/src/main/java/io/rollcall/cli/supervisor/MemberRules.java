@@ -30,6 +30,10 @@ final class MemberRules {
     /** How long a serial restart waits for a member that cannot find out whether others are ready. */
     private static final Duration UNOBSERVED_START_WAIT = Duration.ofMinutes(2);
 
+    static final String LOCKED_OUT =
+            "this node's key was replaced or revoked, and its data is kept; to use this machine"
+                    + " again, enroll new credentials, and read 'rollcall volume --help'";
+
     private static final String REJOIN =
             "to give up its data and join the running members, run 'rollcall volume rejoin'";
     private static final String RECOVER =
@@ -91,9 +95,8 @@ final class MemberRules {
 
     /** Returns why no server may start on a volume. This part needs no credentials, so it also precedes an enrollment. */
     static Optional<String> findRefusal(VolumeState state, boolean hasData, boolean mayAdopt) {
-        String unknownData =
-                "the volume holds data of unknown origin; if it is this namespace's running cluster, pass --adopt; "
-                        + RECOVER;
+        String unknownData = "the volume holds data of unknown origin; pass --adopt only for a running cluster that was"
+                + " formed without Rollcall. Otherwise, " + REJOIN + "; " + RECOVER;
         String nothingToAdopt =
                 "--adopt is set, but the volume's directory data is empty; move the server's files there";
         String missingData = "this member's data is missing; mount it. If it is lost, run 'rollcall volume rejoin',"
@@ -103,11 +106,9 @@ final class MemberRules {
             case BOOTSTRAPPING, JOINING -> Optional.empty();
             case ADOPTING, FORCING, MEMBER -> hasData ? Optional.empty() : Optional.of(missingData);
             case COPY ->
-                Optional.of("this volume is a copy, because another machine was running as " + state.owner()
-                        + "; if that machine is gone for good, run 'rollcall volume rejoin' here");
-            case LOCKED_OUT ->
-                Optional.of("this node's key was replaced or revoked, and its data is kept; to use this"
-                        + " machine again, set up an empty volume with a new join token");
+                Optional.of("this volume is a copy, or a copy has taken its place as " + state.owner()
+                        + ". Find out which has the data to keep, and stop the other; " + RECOVER + "; " + REJOIN);
+            case LOCKED_OUT -> Optional.of(LOCKED_OUT);
             case ENDED ->
                 Optional.of("a reset or a recovery has ended this node's cluster, and its data is kept. After a"
                         + " mistaken reset, " + RECOVER + ". Otherwise, " + REJOIN);
@@ -150,7 +151,7 @@ final class MemberRules {
         if (now.session() == Session.DUPLICATE) {
             return retire(Phase.COPY);
         }
-Duration patience = now.session() == Session.CONNECTING ? SLOW_GATEWAY_WAIT : GATEWAY_WAIT;
+        Duration patience = now.session() == Session.CONNECTING ? SLOW_GATEWAY_WAIT : GATEWAY_WAIT;
         if (now.uptime().compareTo(patience) < 0 || isContested) {
             return act(Action.WAIT, isContested ? "waiting for this node's other session to be suspected" : "");
         }
@@ -213,7 +214,8 @@ Duration patience = now.session() == Session.CONNECTING ? SLOW_GATEWAY_WAIT : GA
             return conflict.get();
         }
         if (state.phase() == Phase.FORCING) {
-            return start(Role.FORCE);
+            // No node joins before the first successful check, so a member proves that this volume is an old snapshot.
+            return peers.members(state.cluster()).findAny().isEmpty() ? start(Role.FORCE) : retire(Phase.COPY);
         }
         List<Peer> ready = peers.ready(state.cluster());
         if (state.phase() == Phase.NEW && !ready.isEmpty()) {
@@ -257,7 +259,8 @@ Duration patience = now.session() == Session.CONNECTING ? SLOW_GATEWAY_WAIT : GA
                 return Optional.of(
                         wasMisled && (peer.isReady() || !now.hasData())
                                 ? startOver()
-                                : block("node " + peer.id() + " to stop, because it belongs to another cluster"));
+                                : block("an operator, because node " + peer.id()
+                                        + " belongs to another cluster; stop and rejoin whichever has the wrong data"));
             }
             if (MemberList.omits(peer.status().members(), self.id())) {
                 return Optional.of(block("node " + peer.id() + " to include node " + self.id() + " in its --members"));

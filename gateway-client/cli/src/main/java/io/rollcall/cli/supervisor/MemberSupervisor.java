@@ -150,6 +150,7 @@ public final class MemberSupervisor {
             throw SupervisorException.exited(
                     result.status(), "the position command must print a number, but ended with " + result.describe());
         }
+        node.log().accept("the position of this member's data is " + result.lastLine());
         return Long.parseLong(result.lastLine());
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.cli.supervisor;
 
-import java.util.Set;
 import io.rollcall.cli.supervisor.Observation.Health;
 import io.rollcall.cli.supervisor.Observation.Session;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
@@ -14,6 +13,7 @@ import io.rollcall.client.internal.session.MemberSession;
 import io.rollcall.client.internal.session.SessionLoop;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A member's session with the gateway. No method blocks or fails in an outage, because the server must keep running. */
 final class Membership {
@@ -58,8 +58,9 @@ final class Membership {
         } else if (claim.isContested()) {
             return claim.isDuplicate() ? Session.DUPLICATE : Session.CONTESTED;
         }
-boolean hasFailed = loop.outage().filter(cause -> !OVERLOAD.contains(cause.code())).isPresent();
-return hasFailed ? Session.UNAVAILABLE : Session.CONNECTING;
+        boolean hasFailed =
+                loop.outage().filter(cause -> !OVERLOAD.contains(cause.code())).isPresent();
+        return hasFailed ? Session.UNAVAILABLE : Session.CONNECTING;
     }
 
     /** Sends the status in the background if it has changed. */

@@ -73,7 +73,8 @@ record Recovery(Offer own, boolean hasConceded, String missing) {
             }
             Matcher offer = OFFER.matcher(status.offer());
             if (!offer.matches()) {
-                return waitFor("node " + id + " to become ready or to report its position");
+                return waitFor("node " + id
+                        + " to become ready or to report its position; if its server hangs, restart its service");
             }
             long ticket = Long.parseUnsignedLong(offer.group(2), 16);
             offers.add(

@@ -2,6 +2,7 @@ package io.rollcall.cli.supervisor;
 
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeSession;
+import io.rollcall.client.SessionState;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a program without a volume, and lists it while its check passes. It takes no part in the bootstrap (B8). */
@@ -23,8 +24,11 @@ public final class ServiceSupervisor {
             while (true) {
                 server.requireRunningFor(check.delay());
                 check.run(node.variables());
-                if (session != null) {
-                    SessionEvents.requireOpen(session.state());
+                if (session != null && session.state().isTerminal()) {
+                    throw SupervisorException.refused(
+                            session.state() == SessionState.REPLACED
+                                    ? "another process has registered as this node; give each its own credentials"
+                                    : "this node was evicted or revoked");
                 }
                 if (!check.isReady()) {
                     deregister();

@@ -1,6 +1,5 @@
 package io.rollcall.cli.supervisor;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -100,11 +99,14 @@ public final class Volume implements AutoCloseable {
             throw SupervisorException.refused(data() + " is a symbolic link; move the directory itself there");
         }
         try {
-            VolumeState stored = Files.notExists(stateFile) ? VolumeState.EMPTY : JSON.readValue(stateFile.toFile(), VolumeState.class);
-return Optional.ofNullable(stored).orElseThrow(() -> new JsonParseException("expected an object"));
+            VolumeState stored = Files.notExists(stateFile)
+                    ? VolumeState.EMPTY
+                    : JSON.readValue(stateFile.toFile(), VolumeState.class);
+            return Optional.ofNullable(stored).orElseThrow(() -> new JsonParseException("expected an object"));
         } catch (JsonProcessingException e) {
-            throw SupervisorException.refused(stateFile + " is damaged or from a newer release ("
-                    + e.getOriginalMessage() + "). If it is damaged, delete it, and read 'rollcall volume --help'");
+            throw SupervisorException.refused(
+                    stateFile + " is damaged or from a newer release (" + e.getOriginalMessage()
+                            + "). If it is damaged, delete it, and run 'rollcall volume rejoin' while another member is ready");
         }
     }
 
@@ -126,12 +128,10 @@ return Optional.ofNullable(stored).orElseThrow(() -> new JsonParseException("exp
 
     /** Records that the gateway has refused this node's key as replaced or revoked, and returns the refusal to throw. */
     public SupervisorException lockOut(String node) throws IOException {
-        VolumeState lockedOut = state.usedBy(node, state.host()).in(Phase.LOCKED_OUT);
         if (state.owner().equals(node)) {
-            store(lockedOut);
+            store(state.in(Phase.LOCKED_OUT));
         }
-        return SupervisorException.refused(
-                MemberRules.findRefusal(lockedOut, true, false).orElseThrow());
+        return SupervisorException.refused(MemberRules.LOCKED_OUT);
     }
 
     /**

@@ -69,8 +69,10 @@ class MemberSimulationTest {
 
     private void injectFaults() {
         int stepsPerFault = random.nextInt(3, 25);
-// Rare races need many recoveries with outdated views, which the other faults would crowd out.
-List<Fault> faults = random.nextInt(3) > 0 ? List.of(Fault.values()) : List.of(Fault.POWER_FAILURE, Fault.LOST_DISK, Fault.REPLAY, Fault.REPLAY, Fault.REPLAY);
+        // Rare races need many recoveries with outdated views, which the other faults would crowd out.
+        List<Fault> faults = random.nextInt(3) > 0
+                ? List.of(Fault.values())
+                : List.of(Fault.POWER_FAILURE, Fault.LOST_DISK, Fault.REPLAY, Fault.REPLAY, Fault.REPLAY);
         for (int step = 0; step < FAULTY_STEPS; step++) {
             if (random.nextInt(stepsPerFault) == 0) {
                 Fault fault = any(faults);

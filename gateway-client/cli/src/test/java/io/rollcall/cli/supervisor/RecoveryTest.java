@@ -39,7 +39,8 @@ class RecoveryTest {
                 .isEqualTo("nodes 1 and 3 to use the same --members");
         assertThat(one.advance(MEMBERS, Map.of(2, offering("1,2", two.offer().replace("position 4", "position x"))), 0)
                         .missing())
-                .isEqualTo("node 2 to become ready or to report its position");
+                .isEqualTo(
+                        "node 2 to become ready or to report its position; if its server hangs, restart its service");
         assertThat(after(one, two).missing()).isEmpty();
     }
 

@@ -146,7 +146,11 @@ final class SimulatedCluster {
         count(role.label());
         require(machine.mustNotStart == null, "a server has started on " + machine.mustNotStart);
         require(!decision.seeds().containsValue(OUTSIDER + ":1"), "a node outside the cluster has become a peer");
-        long clusters = decision.peers().stream().flatMap(peers -> peers.ready(Cluster.NONE).stream()).map(peer -> peer.cluster().id()).distinct().count();
+        long clusters = decision.peers().stream()
+                .flatMap(peers -> peers.ready(Cluster.NONE).stream())
+                .map(peer -> peer.cluster().id())
+                .distinct()
+                .count();
         require(clusters < 2, "a node has chosen between two clusters");
         require(role != Role.BOOTSTRAP || !gateway.isConfirmed, "a second cluster was bootstrapped");
         require(role != Role.FORCE || mayForce, "an operator's recovery was repeated");

@@ -1,13 +1,14 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.base.error.Refusal;
-import org.junit.jupiter.api.BeforeEach;
-import io.rollcall.server.base.error.RefusedException;
-import io.rollcall.server.base.identity.NamespaceName;
-import org.junit.jupiter.api.Test;
-import io.rollcall.server.base.identity.NodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Tests exclusive sessions (S3) and an operator's recovery (S4). Node 1 has created the cluster of epoch 1. */
 class MemberWithDiskTest {
@@ -69,14 +70,20 @@ class MemberWithDiskTest {
 
         EpochWait wait = EpochWait.in(alpha.state(), BootstrapPolicy.ONCE).orElseThrow();
 
-        assertThat(wait.remedy(new NamespaceName("alpha"), alpha.state().bootstrap())).contains("volume recover").doesNotContain("reset");
+        assertThat(wait.remedy(new NamespaceName("alpha"), alpha.state().bootstrap()))
+                .contains("volume recover")
+                .doesNotContain("reset");
     }
 
     private long recover(int node, long memberOfEpoch, long endedEpoch) {
-        return alpha.decide(new RecoverCluster(NodeId.of(node), 99, memberOfEpoch, endedEpoch, SynchronousNamespace.NOW)).bootstrap().epoch();
+        return alpha.decide(
+                        new RecoverCluster(NodeId.of(node), 99, memberOfEpoch, endedEpoch, SynchronousNamespace.NOW))
+                .bootstrap()
+                .epoch();
     }
 
     private static void assertRefused(Refusal expected, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(RefusedException.class, e -> assertThat(e.refusal()).isEqualTo(expected));
+        assertThatThrownBy(call::run).isInstanceOfSatisfying(RefusedException.class, e -> assertThat(e.refusal())
+                .isEqualTo(expected));
     }
 }

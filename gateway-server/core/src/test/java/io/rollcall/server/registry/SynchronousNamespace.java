@@ -65,7 +65,8 @@ public final class SynchronousNamespace {
                 role,
                 policy,
                 timing,
-                hasDisk, isExclusive));
+                hasDisk,
+                isExclusive));
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
@@ -160,6 +161,7 @@ public final class SynchronousNamespace {
                 role,
                 BootstrapPolicy.ONCE,
                 timing,
-                hasDisk, isExclusive));
+                hasDisk,
+                isExclusive));
     }
 }

@@ -111,9 +111,11 @@ class JoiningNodesIT {
             api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['3'], 'reason': 'a test'}");
             assertWaits("no_ready_member", "");
             assertLeaderMissing(0); // Neither a waiting node nor a listed one needs a leader.
-            assertThat(List.of(cli("node", "list"), issues())).allSatisfy(text -> assertThat(text)
+            assertThat(issues()).contains("when-empty").containsPattern("rollcall cluster reset \\S+ --force");
+            assertThat(cli("node", "list"))
+                    .as("the CLI, which cannot know of disks")
                     .contains("when-empty")
-                    .containsPattern("rollcall cluster reset \\S+ --force"));
+                    .doesNotContain("cluster reset");
 
             api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
             assertWaits("earlier_epoch", "");

@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.security;
 
-import io.rollcall.v1.RecoverClusterRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -25,6 +24,7 @@ import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.RecoverClusterRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.ReportReadyRequest;
@@ -144,7 +144,8 @@ class RefusalsIT {
                     stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(2).build()));
             assertDenied(() -> stub.reportReady(
                     ReportReadyRequest.newBuilder().setNodeId(2).setEpoch(1).build()));
-assertDenied(() -> stub.recoverCluster(RecoverClusterRequest.newBuilder().setNodeId(2).build()));
+            assertDenied(() -> stub.recoverCluster(
+                    RecoverClusterRequest.newBuilder().setNodeId(2).build()));
             assertDenied(() -> stub.requestEpoch(
                     RequestEpochRequest.newBuilder().setNodeId(2).build()));
         }

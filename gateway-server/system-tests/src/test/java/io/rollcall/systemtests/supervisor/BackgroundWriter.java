@@ -1,11 +1,12 @@
 package io.rollcall.systemtests.supervisor;
 
-import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.List;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+
 /** Writes through one member after another, and adds the acknowledged keys to the cluster's when it is closed. */
 final class BackgroundWriter implements AutoCloseable {
     private static final int SECONDS_PER_MEMBER = 20;
@@ -27,14 +28,19 @@ final class BackgroundWriter implements AutoCloseable {
                 Thread.sleep(300);
                 continue;
             }
-            try (ChildProcess writer = machine.begin("keep_writing", UUID.randomUUID().toString())) {
+            try (ChildProcess writer =
+                    machine.begin("keep_writing", UUID.randomUUID().toString())) {
                 for (int second = 0; second < SECONDS_PER_MEMBER && writer.isAlive() && !isClosed; second++) {
                     Thread.sleep(1_000);
                 }
-                ProcessHandle.of(writer.pid()).stream().flatMap(ProcessHandle::descendants).forEach(ProcessHandle::destroyForcibly);
+                ProcessHandle.of(writer.pid()).stream()
+                        .flatMap(ProcessHandle::descendants)
+                        .forEach(ProcessHandle::destroyForcibly);
                 writer.kill();
                 writer.exitCode();
-                writer.lines().stream().filter(line -> line.matches("acknowledged \\S+-\\d+")).forEach(line -> acknowledged.add(line.split(" ", 2)[1]));
+                writer.lines().stream()
+                        .filter(line -> line.matches("acknowledged \\S+-\\d+"))
+                        .forEach(line -> acknowledged.add(line.split(" ", 2)[1]));
             }
         }
         return acknowledged;

@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.supervisor;
 
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A machine with one volume and one service, which is restarted after a failure, as the shipped units specify. */
@@ -199,7 +199,8 @@ final class Machine {
     }
 
     private Stream<ProcessHandle> initProcess() {
-        return ProcessHandle.of(service.pid()).filter(it -> service.isAlive()).stream().flatMap(ProcessHandle::children);
+        return ProcessHandle.of(service.pid()).filter(it -> service.isAlive()).stream()
+                .flatMap(ProcessHandle::children);
     }
 
     /** Ignores the exit code, because a check may have ended in the meantime. */
@@ -222,7 +223,9 @@ final class Machine {
 
     /** Asserts that the service has stopped for good, and has not started its server. */
     void assertRefusedWith(String reason) {
-        await("node " + id + " to be refused").atMost(Duration.ofMinutes(5)).pollInterval(Duration.ofSeconds(1))
+        await("node " + id + " to be refused")
+                .atMost(Duration.ofMinutes(5))
+                .pollInterval(Duration.ofSeconds(1))
                 .until(() -> isRefused() || log().contains("rollcall: starting node"));
         assertThat(log().lines().filter(line -> line.startsWith("rollcall")))
                 .noneMatch(line -> line.contains("starting node"))

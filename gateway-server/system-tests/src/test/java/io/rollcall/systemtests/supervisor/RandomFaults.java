@@ -1,24 +1,26 @@
 package io.rollcall.systemtests.supervisor;
 
-import java.util.UUID;
-import java.util.HashSet;
-import java.io.PrintWriter;
-import java.time.Duration;
-import java.util.Set;
-import java.util.Random;
-import java.util.Deque;
-import java.io.StringWriter;
-import java.time.Instant;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.cli.Main;
 import io.rollcall.client.GatewayClient;
 import java.io.IOException;
-import java.util.LinkedHashSet;
-import java.nio.file.Path;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.rollcall.cli.Main;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+
 /**
  * Runs rounds of one operator's mistake and several faults under a writer. After each round, the faults end, the
  * documented remedies are applied, and all members must hold the same keys, including every acknowledged one.
@@ -43,9 +45,28 @@ final class RandomFaults {
     private boolean isGatewayDown;
     private boolean wasGatewayRestored;
 
-    private enum Mistake { LOST_DISK, REPLACED_MACHINE, COPIED_VOLUME, UNMOUNTED_DATA, OUTSIDER, TAKEN_ADDRESS, OTHER_DATA, LOST_MAJORITY }
+    private enum Mistake {
+        LOST_DISK,
+        REPLACED_MACHINE,
+        COPIED_VOLUME,
+        UNMOUNTED_DATA,
+        OUTSIDER,
+        TAKEN_ADDRESS,
+        OTHER_DATA,
+        LOST_MAJORITY
+    }
 
-    private enum Fault { KILL, KILL_ALL, STOP_ALL, PAUSE, PARTITION, ISOLATION, GATEWAY_OUTAGE, GATEWAY_RESTORE, SIGNAL }
+    private enum Fault {
+        KILL,
+        KILL_ALL,
+        STOP_ALL,
+        PAUSE,
+        PARTITION,
+        ISOLATION,
+        GATEWAY_OUTAGE,
+        GATEWAY_RESTORE,
+        SIGNAL
+    }
 
     private interface Step {
         void run() throws Exception;
@@ -58,7 +79,8 @@ final class RandomFaults {
 
     void run() throws Exception {
         cluster.form();
-        long end = System.nanoTime() + Duration.ofMinutes(Long.getLong("rollcall.minutes", 2)).toNanos();
+        long end = System.nanoTime()
+                + Duration.ofMinutes(Long.getLong("rollcall.minutes", 2)).toNanos();
         try {
             for (int round = 1; System.nanoTime() - end < 0; round++) {
                 note("round " + round);
@@ -121,10 +143,12 @@ final class RandomFaults {
                 remedies.push(() -> Files.move(disk, machine.volume.resolve("data")));
             }
             case OUTSIDER -> {
-                GatewayClient outsider = cluster.listOutsider(cluster.addStranger(9).address());
+                GatewayClient outsider =
+                        cluster.listOutsider(cluster.addStranger(9).address());
                 remedies.push(() -> {
                     startStopped();
-                    ServerCluster.eventually("a start beside an outsider", () -> assertThat(cluster.machines).allMatch(Machine::isServing));
+                    ServerCluster.eventually("a start beside an outsider", () -> assertThat(cluster.machines)
+                            .allMatch(Machine::isServing));
                     outsider.close();
                 });
             }
@@ -144,7 +168,8 @@ final class RandomFaults {
         cluster.loseDisk(machine);
         enrolledSinceBackup.add(machine);
         machine.start();
-        ServerCluster.eventually("an enrollment", () -> assertThat(machine.volume.resolve("rollcall-state")).exists());
+        ServerCluster.eventually("an enrollment", () -> assertThat(machine.volume.resolve("rollcall-state"))
+                .exists());
     }
 
     /** The refusal must also outlast the round's faults. */
@@ -165,7 +190,8 @@ final class RandomFaults {
             machine.kill();
             machine.call("restore_alone", snapshot);
             machine.start();
-            ServerCluster.eventually("a refusal", () -> assertThat(machine.isRefused()).isTrue());
+            ServerCluster.eventually(
+                    "a refusal", () -> assertThat(machine.isRefused()).isTrue());
         }
         machine.kill();
         runVolumeCommand("rejoin", machine);
@@ -188,7 +214,13 @@ final class RandomFaults {
     private static void runVolumeCommand(String name, Machine machine) {
         ServerCluster.eventually(name, () -> {
             StringWriter output = new StringWriter();
-            int exitCode = Main.run(new PrintWriter(output), new PrintWriter(output), "volume", name, machine.volume.toString(), "--yes");
+            int exitCode = Main.run(
+                    new PrintWriter(output),
+                    new PrintWriter(output),
+                    "volume",
+                    name,
+                    machine.volume.toString(),
+                    "--yes");
             assertThat(exitCode).as("%s", output).isZero();
         });
     }
@@ -255,7 +287,9 @@ final class RandomFaults {
         for (Machine forgotten : wasGatewayRestored ? enrolledSinceBackup : Set.<Machine>of()) {
             forgotten.kill();
             stopped.add(forgotten);
-            Files.move(forgotten.volume.resolve("credentials"), forgotten.home.resolve("credentials-" + UUID.randomUUID()));
+            Files.move(
+                    forgotten.volume.resolve("credentials"),
+                    forgotten.home.resolve("credentials-" + UUID.randomUUID()));
             cluster.issueToken(forgotten);
         }
         startStopped();
@@ -265,7 +299,8 @@ final class RandomFaults {
     private void startStopped() throws IOException {
         for (Machine machine : cluster.machines) {
             if (stopped.remove(machine)) {
-                ServerCluster.eventually("the stop of node " + machine.id, () -> assertThat(machine.isRunning()).isFalse());
+                ServerCluster.eventually("the stop of node " + machine.id, () -> assertThat(machine.isRunning())
+                        .isFalse());
                 machine.start();
             }
         }
@@ -276,7 +311,9 @@ final class RandomFaults {
             Set<Set<String>> contents = new HashSet<>();
             for (Machine machine : cluster.machines) {
                 Set<String> keys = Set.copyOf(machine.call("keys"));
-                assertThat(cluster.acknowledged.stream().filter(key -> !keys.contains(key))).as("the writes that node %d lacks", machine.id).isEmpty();
+                assertThat(cluster.acknowledged.stream().filter(key -> !keys.contains(key)))
+                        .as("the writes that node %d lacks", machine.id)
+                        .isEmpty();
                 contents.add(keys);
             }
             assertThat(contents.size()).as("the number of different contents").isOne();

@@ -22,6 +22,7 @@ class RecipeSettingsIT {
             export ROLLCALL_ROLE=bootstrap ROLLCALL_CLUSTER=test ROLLCALL_{PEERS,NODES,SERVER_CLUSTER}=
             server() { timeout --signal=KILL 50 "$RECIPE" server "$@"; }
             join() { ROLLCALL_ROLE=join ROLLCALL_PEERS=$1 server; }
+            unmounted() (touch "$ROLLCALL_DATA/.keep" && trap 'rm "$ROLLCALL_DATA/.keep"' EXIT && ROLLCALL_ROLE=restart "$@")
             in_file() { echo "$1" >>my.cnf && server; }
             in_yaml() { echo "$1" >config && server --config config; }
             """;
@@ -40,6 +41,10 @@ class RecipeSettingsIT {
             GALERA  | join [fd00::2]:5000                          | 75 | of one IP version
             GALERA  | join $HOST:5001                              | 75 | need different addresses
             GALERA  | join db.invalid:5000                         | 75 | check DNS
+            ETCD    | unmounted server                             | 78 | data is missing
+            GALERA  | unmounted server                             | 78 | data is missing
+            GALERA  | unmounted "$RECIPE" position                 | 78 | data is missing
+            MONGODB | unmounted server                             | 78 | data is missing
             ETCD    | ROLLCALL_PORT=65535 server                   | 78 | below 65535
             GALERA  | ROLLCALL_PORT=4567 server                    | 78 | needs port 4567
             GALERA  | ROLLCALL_PORT=4444 server                    | 78 | needs port 4444

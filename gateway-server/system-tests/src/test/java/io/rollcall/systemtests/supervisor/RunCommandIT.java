@@ -1,9 +1,5 @@
 package io.rollcall.systemtests.supervisor;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import io.rollcall.server.tenant.state.IdentityName;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.rollcall.systemtests.harness.EnrollingGateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,8 +10,10 @@ import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
+import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the supervisor in this JVM, with a shell script as the server, so that a test controls each check and position. */
 class RunCommandIT {
@@ -219,18 +219,19 @@ class RunCommandIT {
 
     @Test
     void s3_aVolume_provesItsNode_itsCluster_andItsData() throws Exception {
-        setCheck(1, "echo cluster first");
+        setCheck(1, "echo cluster healthy; echo cluster-id first");
         member(1).awaitReady().stop();
         Path state = home(1).resolve("volume/rollcall-state");
         String valid = Files.readString(state);
 
         member(1, credentialsOf(2)).assertExits(1, "belongs to alpha/node/1, but the credentials to alpha/node/2");
         member(1, "--", "sh", "-c", "exit 78").assertExits(1, "exited with status 78");
-        setCheck(1, "echo cluster restored");
+        setCheck(1, "echo cluster-id restored");
         member(1).assertExits(1, "belongs to the cluster restored, but this member to first");
         Files.delete(home(1).resolve("volume/data/rows"));
         member(1).assertExits(1, "data is missing");
-        for (String damaged : List.of("", "null", "{}", valid.replace("MEMBER", "LATER"), valid.replace("marks", "m"))) {
+        for (String damaged :
+                List.of("", "null", "{}", valid.replace("MEMBER", "LATER"), valid.replace("marks", "m"))) {
             Files.writeString(state, damaged);
             member(1).assertExits(1, "rollcall-state is damaged");
         }
@@ -243,7 +244,8 @@ class RunCommandIT {
 
         try (GatewayClient rival = GatewayClient.builder()
                 .target(gateway.target())
-                .credentials(NodeCredentials.fromDirectory(gateway.certs().namespace("alpha").nodeDirectory(1)))
+                .credentials(NodeCredentials.fromDirectory(
+                        gateway.certs().namespace("alpha").nodeDirectory(1)))
                 .build()) {
             rival.register(NodeDescription.of("127.0.0.9", 9));
             one.awaitLog("has an active session at 127.0.0.9");
@@ -269,7 +271,10 @@ class RunCommandIT {
         try (EnrollingGateway admin = EnrollingGateway.start(GatewayBuilder.in(dir.resolve("managed")))) {
             String namespace = admin.newNamespace();
             Path credentials = home(1).resolve("volume/credentials");
-            GatewayClient.builder().enroll(admin.token(namespace, "node/1").format(), credentials).build().close();
+            GatewayClient.builder()
+                    .enroll(admin.token(namespace, "node/1").format(), credentials)
+                    .build()
+                    .close();
             String[] options = {"--target=" + admin.gateway().target(), "--credentials=" + credentials};
             member(1, options).awaitReady().stop();
             Run running = null;
@@ -278,13 +283,19 @@ class RunCommandIT {
                     case "run" -> running = member(1, options).awaitReady();
                     case "revoke" -> admin.revoke(namespace, IdentityName.node(1));
                     case "remove" -> admin.forget(namespace, IdentityName.node(1));
-                    default -> GatewayClient.builder().enroll(admin.token(namespace, "node/1").format(), home(2).resolve("key")).build().close();
+                    default ->
+                        GatewayClient.builder()
+                                .enroll(admin.token(namespace, "node/1").format(), home(2).resolve("key"))
+                                .build()
+                                .close();
                 }
             }
 
             (running == null ? member(1, options) : running).awaitLog(outcome).stop();
 
-            assertThat(home(1).resolve("volume/rollcall-state")).content().contains(outcome.contains("revoked") ? "LOCKED_OUT" : "MEMBER");
+            assertThat(home(1).resolve("volume/rollcall-state"))
+                    .content()
+                    .contains(outcome.contains("revoked") ? "LOCKED_OUT" : "MEMBER");
         }
     }
 
@@ -301,12 +312,16 @@ class RunCommandIT {
         assertThat(volumeCommand(0, "recover", 2, "--yes")).contains("epoch 2 started");
 
         assertThat(volumeCommand(1, "recover", 1, "--yes")).contains("If another member was recovered");
+        String forcing = Files.readString(home(2).resolve("volume/rollcall-state"));
         member(2).awaitLog("in the role force").awaitReady().stop();
-        member(2).awaitLog("in the role restart");
+        Run two = member(2).awaitLog("in the role restart");
         member(1).assertExits(1, "run 'rollcall volume rejoin'");
         assertThat(volumeCommand(0, "rejoin", 1, "--yes")).contains("data.abandoned-1");
-        member(1).awaitLog("in the role join");
+        member(1).awaitLog("in the role join").awaitReady();
         assertThat(home(1).resolve("volume/data.abandoned-1/rows")).exists();
+        two.stop();
+        Files.writeString(home(2).resolve("volume/rollcall-state"), forcing);
+        member(2).assertExits(1, "this volume is a copy");
     }
 
     @Test
@@ -497,7 +512,7 @@ class RunCommandIT {
         startGateway(GatewayBuilder.in(dir.resolve("reinstalled")).certs(gateway.certs()));
         member(2).awaitLog("in the role bootstrap").awaitReady();
 
-        Run one = member(1).awaitLog("waiting for node 2 to stop, because it belongs to another cluster");
+        Run one = member(1).awaitLog("waiting for an operator, because node 2 belongs to another cluster");
         one.stop();
         gateway.close();
 
@@ -520,7 +535,7 @@ class RunCommandIT {
             two.join(description, epochFile, new SessionListener() {}).start(start -> {});
             awaitListed(2, node -> !node.joining());
 
-            member(1).assertWaitsFor("node 2 to stop, because it belongs to another cluster");
+            member(1).assertWaitsFor("an operator, because node 2 belongs to another cluster");
         }
     }
 

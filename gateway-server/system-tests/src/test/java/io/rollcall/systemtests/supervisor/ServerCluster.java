@@ -1,18 +1,18 @@
 package io.rollcall.systemtests.supervisor;
 
-import io.rollcall.client.NodeDescription;
-import io.rollcall.systemtests.harness.BackupCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Leadership;
+import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.TestNetwork;
@@ -46,8 +46,8 @@ final class ServerCluster implements AutoCloseable {
         for (int id = 1; id <= 3; id++) {
             machines.add(new Machine(id, server, dir.resolve("m" + id)));
         }
-this.server = server;
-this.dir = dir;
+        this.server = server;
+        this.dir = dir;
         builder = GatewayBuilder.in(dir);
         network = hasNetwork ? new TestNetwork() : null;
         if (hasNetwork) {
@@ -124,7 +124,9 @@ this.dir = dir;
 
     /** Lists a ready node that has no supervisor, until the result is closed. */
     GatewayClient listOutsider(String address) throws Exception {
-        GatewayClient outsider = GatewayClient.builder().enroll(tokenFor(9), Files.createTempDirectory(dir, "outsider")).build();
+        GatewayClient outsider = GatewayClient.builder()
+                .enroll(tokenFor(9), Files.createTempDirectory(dir, "outsider"))
+                .build();
         outsider.register(NodeDescription.of(address, server.port));
         return outsider;
     }
@@ -198,7 +200,8 @@ this.dir = dir;
         try (GatewayClient operator = GatewayClient.builder()
                 .enroll(admin.token(namespace, "operator/reset").format(), credentials)
                 .build()) {
-            operator.resetBootstrap("a mistake", true, operator.stats().revision().epoch());
+            operator.resetBootstrap(
+                    "a mistake", true, operator.stats().revision().epoch());
         }
     }
 

@@ -1,18 +1,19 @@
 package io.rollcall.systemtests.supervisor;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.rollcall.client.GatewayClient;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Starts real Galera servers with volumes and peers that are not what they claim to be. */
 @Tag("long")
@@ -104,7 +105,8 @@ class VolumeMistakesIT {
 
         try (GatewayClient outsider = cluster.listOutsider(other.address())) {
             cluster.startAll();
-            ServerCluster.eventually("a restart", () -> assertThat(cluster.machines).allMatch(Machine::isServing));
+            ServerCluster.eventually(
+                    "a restart", () -> assertThat(cluster.machines).allMatch(Machine::isServing));
 
             assertThat(cluster.lostOn(cluster.machine(1))).isEmpty();
             assertThat(outsider.nodes().find(9)).isPresent();

@@ -57,9 +57,13 @@ class LeaseRenewerTest {
 
     @Test
     void s3_onlyAHeartbeat_showsThatASessionIsRunning() {
-        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, SECOND)).as("after a restart").isFalse();
+        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, SECOND))
+                .as("after a restart")
+                .isFalse();
         renewOnFastPath(1);
-        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, Duration.ZERO)).as("at the first attempt").isFalse();
+        assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, Duration.ZERO))
+                .as("at the first attempt")
+                .isFalse();
         assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, SECOND)).isTrue();
         ticker.advance(SECOND);
         assertThat(renewer.wasRenewedWithin(ALPHA, NODE_1, SECOND)).isFalse();
