@@ -151,8 +151,8 @@ final class MemberRules {
         if (now.session() == Session.DUPLICATE) {
             return retire(Phase.COPY);
         }
-        Duration patience = now.session() == Session.CONNECTING ? SLOW_GATEWAY_WAIT : GATEWAY_WAIT;
-        if (now.uptime().compareTo(patience) < 0 || isContested) {
+        Duration timeout = now.session() == Session.CONNECTING ? SLOW_GATEWAY_WAIT : GATEWAY_WAIT;
+        if (now.uptime().compareTo(timeout) < 0 || isContested) {
             return act(Action.WAIT, isContested ? "waiting for this node's other session to be suspected" : "");
         }
         return mayRestart() && !state.has(Mark.NEEDS_GATEWAY)
@@ -161,9 +161,9 @@ final class MemberRules {
     }
 
     private Decision withGateway(ClusterView view) {
-        boolean isFounder = view.bootstrapNodeId().equals(OptionalInt.of(self.id()));
+        boolean isBootstrapNode = view.bootstrapNodeId().equals(OptionalInt.of(self.id()));
         if (state.phase() == Phase.BOOTSTRAPPING) {
-            boolean holdsGrant = isFounder && view.epoch() == state.cluster().epoch();
+            boolean holdsGrant = isBootstrapNode && view.epoch() == state.cluster().epoch();
             if (holdsGrant && view.bootstrapConfirmed()) {
                 state = state.in(Phase.MEMBER);
                 return decide(); // The rules for a member's data apply from now on.
@@ -181,7 +181,7 @@ final class MemberRules {
         if (view.bootstrapConfirmed()) {
             return findRole();
         }
-        if (isFounder && state.phase() == Phase.NEW) {
+        if (isBootstrapNode && state.phase() == Phase.NEW) {
             state = state.in(
                     Phase.BOOTSTRAPPING, new Cluster(view.epoch(), now.random().toString(), ""));
             return start(Role.BOOTSTRAP);
@@ -207,7 +207,7 @@ final class MemberRules {
         }
     }
 
-    /** Decides for a stopped server, in an epoch whose cluster exists. */
+    /** Chooses the role of a stopped server, in an epoch whose cluster exists. */
     private Decision findRole() {
         Optional<Decision> conflict = checkAddress().or(this::checkCluster);
         if (conflict.isPresent()) {
@@ -234,39 +234,35 @@ final class MemberRules {
 
     private Optional<Decision> checkAddress() {
         String address = HostPort.text(self.address().host(), self.address().port());
-        return peers.all().stream()
-                .filter(peer ->
-                        peer.belongsTo(Cluster.NONE) && peer.node().address().equals(address))
-                // Members can exchange their addresses while they are stopped.
-                .filter(peer -> !state.phase().keepsData() || (peer.isAdmitted() && peer.isReady()))
-                .findFirst()
-                .map(peer -> !state.phase().keepsData() && peer.isActive()
-                        ? act(
-                                Action.REFUSE,
-                                "node " + peer.id() + " already has the address " + address
-                                        + "; correct --address, or mount the volume of that node")
-                        : block("node " + peer.id() + " to give up the address " + address));
+        boolean isNewNode = !state.phase().keepsData();
+        for (Peer peer : peers.supervisedAt(address)) {
+            if (isNewNode && peer.isActive()) {
+                String problem = "node " + peer.id() + " already has the address " + address;
+                return Optional.of(act(Action.REFUSE, problem + "; correct --address, or mount that node's volume"));
+            }
+            // Members can exchange their addresses while they are stopped.
+            if (isNewNode || (peer.isAdmitted() && peer.isReady())) {
+                return Optional.of(block("node " + peer.id() + " to give up the address " + address));
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<Decision> checkCluster() {
         List<Peer> others = peers.participants().toList();
         Cluster own = state.cluster();
+        // A node that has followed a false claim is free again when no ready node makes that claim anymore.
+        boolean wasMisled = state.phase() == Phase.JOINING && peers.ready(own).isEmpty();
         for (Peer peer : others) {
             if (peer.cluster().contradicts(own)) {
-                // A node that has followed a false claim is free again when nobody makes that claim anymore.
-                boolean wasMisled =
-                        state.phase() == Phase.JOINING && peers.members(own).noneMatch(Peer::isReady);
-                return Optional.of(
-                        wasMisled && (peer.isReady() || !now.hasData())
-                                ? startOver()
-                                : block("an operator, because node " + peer.id()
-                                        + " belongs to another cluster; stop and rejoin whichever has the wrong data"));
+                String event = "an operator, because node " + peer.id()
+                                        + " belongs to another cluster; stop and rejoin whichever has the wrong data";
+                return Optional.of(wasMisled && (peer.isReady() || !now.hasData()) ? startOver() : block(event));
             }
             if (MemberList.omits(peer.status().members(), self.id())) {
                 return Optional.of(block("node " + peer.id() + " to include node " + self.id() + " in its --members"));
             }
-            if (others.stream().anyMatch(other -> other.cluster().contradicts(peer.cluster()))
-                    && own.id().isEmpty()) {
+            if (own.id().isEmpty() && others.stream().map(Peer::cluster).anyMatch(peer.cluster()::contradicts)) {
                 return Optional.of(block("the members to agree, because node " + peer.id()
                         + " and another belong to different clusters"));
             }
@@ -339,8 +335,8 @@ final class MemberRules {
         Health health = server.health();
         boolean needsDonor = !health.hasPassed() && (server.role() == Role.JOIN || server.role() == Role.RESTART);
         boolean isStuck = needsDonor && now.uptime().minus(donorSeenAt).compareTo(DONOR_WAIT) >= 0;
-        boolean isFounding = state.phase() == Phase.BOOTSTRAPPING || state.phase() == Phase.FORCING;
-        return canRecover && !isFounding && (health.hasLostQuorum() || isStuck);
+        boolean isFormingCluster = state.phase() == Phase.BOOTSTRAPPING || state.phase() == Phase.FORCING;
+        return canRecover && !isFormingCluster && (health.hasLostQuorum() || isStuck);
     }
 
     private boolean mayRestart() {

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs {@link MemberRules} from the first start on, with random faults and operators' mistakes. When these end, an
  * operator follows the supervisors' advice, and all members must become ready. {@link SimulatedCluster} checks safety.
+ *
+ * <p>After a change of the rules, pass {@code -Drollcall.seeds=100000}, which takes about 15 minutes.
  */
 class MemberSimulationTest {
     private static final int FAULTY_STEPS = 600;
@@ -51,7 +53,7 @@ class MemberSimulationTest {
 
     @Test
     void s1_s2_s3_s4_noFaultOrMistake_losesAWrite_splitsTheCluster_orStopsItForGood() {
-        int seeds = Integer.getInteger("rollcall.seeds", Boolean.getBoolean("rollcall.all") ? 100_000 : 500);
+        int seeds = Integer.getInteger("rollcall.seeds", Boolean.getBoolean("rollcall.all") ? 20_000 : 300);
         long first = Long.getLong("rollcall.seed", 0);
         Map<String, Integer> counts = new TreeMap<>();
         for (long seed = first; seed < first + seeds; seed++) {

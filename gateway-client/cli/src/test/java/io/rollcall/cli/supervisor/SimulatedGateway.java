@@ -31,7 +31,7 @@ final class SimulatedGateway {
 
     long epoch = 1;
     boolean isConfirmed;
-    private OptionalInt founder = OptionalInt.empty();
+    private OptionalInt bootstrapNode = OptionalInt.empty();
 
     static final class Connection {
         final SimulatedMachine machine;
@@ -89,8 +89,8 @@ final class SimulatedGateway {
         caller.epoch = epoch;
         caller.status = null;
         Arrays.setAll(caller.seen, id -> history.get(id).size() - 1);
-        if (founder.isEmpty()) {
-            founder = OptionalInt.of(caller.machine.id);
+        if (bootstrapNode.isEmpty()) {
+            bootstrapNode = OptionalInt.of(caller.machine.id);
         }
     }
 
@@ -98,9 +98,9 @@ final class SimulatedGateway {
         if (session != null && sessions[session.machine.id] == session) {
             sessions[session.machine.id] = null;
             unlist(session.machine.id);
-            if (!isConfirmed && founder.equals(OptionalInt.of(session.machine.id))) {
+            if (!isConfirmed && bootstrapNode.equals(OptionalInt.of(session.machine.id))) {
                 epoch++;
-                founder = OptionalInt.empty();
+                bootstrapNode = OptionalInt.empty();
             }
         }
     }
@@ -170,6 +170,6 @@ final class SimulatedGateway {
                 nodes.put(id, entries.get(reader.seen[id]));
             }
         }
-        return new ClusterView(nodes, OptionalInt.empty(), 0, Optional.empty(), epoch, founder, isConfirmed, null);
+        return new ClusterView(nodes, OptionalInt.empty(), 0, Optional.empty(), epoch, bootstrapNode, isConfirmed, null);
     }
 }

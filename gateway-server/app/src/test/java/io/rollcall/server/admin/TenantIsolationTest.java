@@ -40,7 +40,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     /** Matches timestamps, durations, chart coordinates, and the hashes of the page sections that contain them. */
     private static final Pattern TIME_DEPENDENT = Pattern.compile(String.join(
             "|",
-            "\"heartbeat_age\":[\\d.]+",
+            "\"(heartbeat_age|gateway_uptime)\":[\\d.]+",
             "\\d{4}-\\d\\d-\\d\\d",
             "\\d\\d:\\d\\d(:\\d\\d)?(\\.\\d+)?",
             "( ?[\\d.]+ (ms|s|min|h|days?)\\b)+",

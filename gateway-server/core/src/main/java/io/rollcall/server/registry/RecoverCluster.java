@@ -36,8 +36,8 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         if (attempt == 0) {
             throw Refusal.BAD_FIELD.because("attempt: 0 (expected: a random number)");
         }
-        Session founder = new Session(id, new Incarnation(attempt, false));
-        if (current.confirmed() && founder.equals(current.bootstrapNode())) {
+        Session bootstrapNode = new Session(id, new Incarnation(attempt, false));
+        if (current.confirmed() && bootstrapNode.equals(current.bootstrapNode())) {
             return before;
         }
         BootstrapDecision.checkRange(memberOfEpoch, current);
@@ -51,7 +51,7 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
                     "epoch " + current.epoch() + " has a cluster that this data is not known to belong to");
         }
         draft.removeLegacyNodes(now);
-        draft.set(new Bootstrap(Math.max(current.epoch(), memberOfEpoch) + 1, founder, true, true), now);
+        draft.set(new Bootstrap(Math.max(current.epoch(), memberOfEpoch) + 1, bootstrapNode, true, true), now);
         return draft.state();
     }
 }

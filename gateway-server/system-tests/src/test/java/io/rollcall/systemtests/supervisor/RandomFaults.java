@@ -123,14 +123,14 @@ final class RandomFaults {
         switch (mistake) {
             case LOST_DISK -> replace(machine);
             case REPLACED_MACHINE -> {
-                Machine old = cluster.addStranger(machine.id);
+                Machine old = cluster.addSpareMachine(machine.id);
                 machine.kill();
                 machine.snapshotTo(old);
                 replace(machine);
                 expectRefusal(old, "key was replaced");
             }
             case COPIED_VOLUME -> {
-                Machine copy = cluster.addStranger(machine.id);
+                Machine copy = cluster.addSpareMachine(machine.id);
                 machine.snapshotTo(copy);
                 expectRefusal(copy, "is a copy");
             }
@@ -144,7 +144,7 @@ final class RandomFaults {
             }
             case OUTSIDER -> {
                 GatewayClient outsider =
-                        cluster.listOutsider(cluster.addStranger(9).address());
+                        cluster.listOutsider(cluster.addSpareMachine(9).address());
                 remedies.push(() -> {
                     startStopped();
                     ServerCluster.eventually("a start beside an outsider", () -> assertThat(cluster.machines)
@@ -153,7 +153,7 @@ final class RandomFaults {
                 });
             }
             case TAKEN_ADDRESS -> {
-                Machine fourth = cluster.addStranger(4);
+                Machine fourth = cluster.addSpareMachine(4);
                 cluster.issueToken(fourth);
                 fourth.environment.put("ADVERTISED", machine.address() + ":" + server.port);
                 fourth.start(server == StockServer.GALERA ? "--members 4" : "");
@@ -173,10 +173,10 @@ final class RandomFaults {
     }
 
     /** The refusal must also outlast the round's faults. */
-    private void expectRefusal(Machine stranger, String reason) throws Exception {
+    private void expectRefusal(Machine spare, String reason) throws Exception {
         Step attempt = () -> {
-            stranger.start();
-            stranger.assertRefusedWith(reason);
+            spare.start();
+            spare.assertRefusedWith(reason);
         };
         attempt.run();
         remedies.push(attempt);

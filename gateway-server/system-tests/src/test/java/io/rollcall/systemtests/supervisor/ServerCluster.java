@@ -39,7 +39,7 @@ final class ServerCluster implements AutoCloseable {
     private final GatewayClient reader;
     private final StockServer server;
     private final Path dir;
-    private final List<Machine> strangers = new ArrayList<>();
+    private final List<Machine> spares = new ArrayList<>();
     private EnrollingGateway admin;
 
     private ServerCluster(StockServer server, Path dir, boolean hasNetwork) throws Exception {
@@ -115,11 +115,11 @@ final class ServerCluster implements AutoCloseable {
     }
 
     /** Returns a further machine in the network, which is not expected to become a member. */
-    Machine addStranger(int id) throws Exception {
-        Machine stranger = new Machine(id, server, dir.resolve("s" + strangers.size()));
-        strangers.add(stranger);
-        move(stranger);
-        return stranger;
+    Machine addSpareMachine(int id) throws Exception {
+        Machine spare = new Machine(id, server, dir.resolve("s" + spares.size()));
+        spares.add(spare);
+        move(spare);
+        return spare;
     }
 
     /** Lists a ready node that has no supervisor, until the result is closed. */
@@ -271,8 +271,8 @@ final class ServerCluster implements AutoCloseable {
         try (network;
                 reader) {
             killAll();
-            for (Machine stranger : strangers) {
-                stranger.kill();
+            for (Machine spare : spares) {
+                spare.kill();
             }
             admin.close();
         }

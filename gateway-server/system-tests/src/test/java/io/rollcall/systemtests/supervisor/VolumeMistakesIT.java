@@ -38,7 +38,7 @@ class VolumeMistakesIT {
     void s3_snapshotsThatStartOnOtherMachines_doNotDisturbTheOriginals() throws Exception {
         List<Machine> copies = new ArrayList<>();
         for (Machine original : cluster.machines) {
-            Machine copy = cluster.addStranger(original.id);
+            Machine copy = cluster.addSpareMachine(original.id);
             original.snapshotTo(copy);
             copies.add(copy);
             cluster.assertReady("a snapshot");
@@ -78,7 +78,7 @@ class VolumeMistakesIT {
 
     @Test
     void s3_aReplacedMachine_isRefused_andRemembersThatWithoutTheGateway() throws Exception {
-        Machine old = cluster.addStranger(3);
+        Machine old = cluster.addSpareMachine(3);
         cluster.machine(3).kill();
         cluster.machine(3).snapshotTo(old);
         cluster.loseDisk(cluster.machine(3));
@@ -97,7 +97,7 @@ class VolumeMistakesIT {
 
     @Test
     void s3_aReadyServerOutsideTheMembers_isNoPeerAfterAFullStop() throws Exception {
-        Machine other = cluster.addStranger(1);
+        Machine other = cluster.addSpareMachine(1);
         other.environment.put("OTHERS", "");
         other.startByConvention();
         ServerCluster.eventually("another cluster", () -> other.call("write", "foreign"));

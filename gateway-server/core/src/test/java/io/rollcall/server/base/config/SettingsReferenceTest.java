@@ -72,6 +72,7 @@ class SettingsReferenceTest {
         Setting.names().forEach(mentioned::remove);
         mentioned.removeAll(namespaceKeys());
         mentioned.remove("peer-tls"); // a setting of the adapters
+        mentioned.remove("cluster-id"); // a line that a recipe's check prints
         mentioned.remove("max-workers"); // an option of the legacy server
         Stream.of(Kind.values()).map(Kind::logName).forEach(mentioned::remove); // audit events have similar names
         mentioned.removeIf(name -> Files.exists(Checkout.path("scripts").resolve(name)));
