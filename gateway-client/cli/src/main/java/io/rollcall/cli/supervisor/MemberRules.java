@@ -163,7 +163,8 @@ final class MemberRules {
     private Decision withGateway(ClusterView view) {
         boolean isBootstrapNode = view.bootstrapNodeId().equals(OptionalInt.of(self.id()));
         if (state.phase() == Phase.BOOTSTRAPPING) {
-            boolean holdsGrant = isBootstrapNode && view.epoch() == state.cluster().epoch();
+            boolean holdsGrant =
+                    isBootstrapNode && view.epoch() == state.cluster().epoch();
             if (holdsGrant && view.bootstrapConfirmed()) {
                 state = state.in(Phase.MEMBER);
                 return decide(); // The rules for a member's data apply from now on.
@@ -256,7 +257,7 @@ final class MemberRules {
         for (Peer peer : others) {
             if (peer.cluster().contradicts(own)) {
                 String event = "an operator, because node " + peer.id()
-                                        + " belongs to another cluster; stop and rejoin whichever has the wrong data";
+                        + " belongs to another cluster; stop and rejoin whichever has the wrong data";
                 return Optional.of(wasMisled && (peer.isReady() || !now.hasData()) ? startOver() : block(event));
             }
             if (MemberList.omits(peer.status().members(), self.id())) {

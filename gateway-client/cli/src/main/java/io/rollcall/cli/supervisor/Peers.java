@@ -78,7 +78,10 @@ record Peers(List<Peer> all) {
     }
 
     List<Peer> supervisedAt(String address) {
-        return all.stream().filter(peer -> !peer.cluster().id().isEmpty() && peer.node().address().equals(address)).toList();
+        return all.stream()
+                .filter(peer ->
+                        !peer.cluster().id().isEmpty() && peer.node().address().equals(address))
+                .toList();
     }
 
     /** Also returns the joining nodes whose cluster is not published yet, because they may have begun to join. */

@@ -170,6 +170,7 @@ final class SimulatedGateway {
                 nodes.put(id, entries.get(reader.seen[id]));
             }
         }
-        return new ClusterView(nodes, OptionalInt.empty(), 0, Optional.empty(), epoch, bootstrapNode, isConfirmed, null);
+        return new ClusterView(
+                nodes, OptionalInt.empty(), 0, Optional.empty(), epoch, bootstrapNode, isConfirmed, null);
     }
 }
