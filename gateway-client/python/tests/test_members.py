@@ -283,7 +283,7 @@ class MemberTest(GatewayCase):
         second.close()
 
         self.ready(1, epoch_file=self.file).close()
-        self.assert_waits_for(self.join(2), "because the members have disks; if the cluster is gone, run 'rollcall")
+        self.assert_waits_for(self.join(2), "because the members have disks; start the members that have the")
 
     def test_b4_connected_time_starts_again_after_an_outage(self):
         relay = self.relay(self.gateway)

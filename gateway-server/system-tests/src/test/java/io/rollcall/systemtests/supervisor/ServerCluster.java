@@ -3,11 +3,14 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.EpochFile;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeStatus;
+import io.rollcall.client.SessionListener;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateSpec;
@@ -127,7 +130,11 @@ final class ServerCluster implements AutoCloseable {
         GatewayClient outsider = GatewayClient.builder()
                 .enroll(tokenFor(9), Files.createTempDirectory(dir, "outsider"))
                 .build();
-        outsider.register(NodeDescription.of(address, server.port));
+        EpochFile epoch = EpochFile.in(Files.createTempDirectory(dir, "epoch"));
+        Files.writeString(epoch.path(), "epoch=" + outsider.stats().revision().epoch() + " state=ready");
+        ClusterMember member = outsider.join(NodeDescription.of(address, server.port), epoch, new SessionListener() {});
+        member.start(start -> {});
+        member.awaitView(view -> view.readyMembers().stream().anyMatch(node -> node.id() == 9), Duration.ofMinutes(1));
         return outsider;
     }
 
