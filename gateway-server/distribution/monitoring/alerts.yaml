@@ -2,7 +2,7 @@
 # A critical alert needs a response now, and a warning within a working day.
 #
 # Every gateway of a gateway cluster reports every namespace. Rules about a namespace therefore aggregate the gateways
-# without adding their values, and ignore gateways whose copy of the state is stale.
+# without adding their values. A gateway whose copy of the state is stale reports every health as unknown.
 groups:
   - name: rollcall-gateways
     rules:
@@ -123,40 +123,28 @@ groups:
 
   - name: rollcall-tenants
     rules:
-      # The gateway's own threshold: at least five nodes and a fifth of all nodes, which is a quarter of the active
-      # ones. Recently failed nodes count too, because nodes may be suspected for less than a scrape interval.
-      - alert: RollcallMassFailure
+      # A cluster in a restart loop serves for moments, which must not restart the wait.
+      - alert: RollcallClusterDown
         expr: |
-          max by (job, namespace) (
-            (
-                rollcall_nodes{job="rollcall", status="failed"}
-              - min_over_time(rollcall_nodes{job="rollcall", status="failed"}[30m])
-              + ignoring (status) rollcall_nodes{job="rollcall", status="suspected"}
-            )
-            >= ignoring (status) clamp_min(rollcall_nodes{job="rollcall", status="active"} / 4, 5)
-            unless on (instance) rollcall_cluster_replica_lag_seconds{job="rollcall"} > 0
-          )
-        for: 2m
+          max by (job, namespace) (max_over_time(rollcall_health{job="rollcall", health="down"}[1m]))
+        for: 3m
         labels:
-          severity: warning
+          severity: critical
         annotations:
-          summary: '{{ $value }} nodes of {{ $labels.namespace }} have stopped sending heartbeats.'
-          runbook: docs/guides/troubleshooting.md#rollcallmassfailure
+          summary: The cluster {{ $labels.namespace }} is down. Run "rollcall status {{ $labels.namespace }}".
+          runbook: docs/guides/troubleshooting.md#rollcallclusterdown
 
-      # The metric is 0 for a cluster that reports no terms, and for nodes that are only listed.
-      - alert: RollcallNoLeader
+      # The rule measures each fault by itself, so a rolling restart can take any time while no member takes eight minutes.
+      - alert: RollcallClusterDegraded
         expr: |
-          max by (job, namespace) (
-            rollcall_leader_missing{job="rollcall"} == 1
-            and ignoring (status) rollcall_nodes{job="rollcall", status="active"} > 0
-            unless on (instance) rollcall_cluster_replica_lag_seconds{job="rollcall"} > 0
-          )
+          max by (job, namespace) (max_over_time(rollcall_health_fault_seconds{job="rollcall"}[2m])) > 300
+          unless on (job, namespace) ALERTS{alertname="RollcallClusterDown", alertstate="firing"}
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.namespace }} has active nodes, but has lost its leader.'
-          runbook: docs/guides/troubleshooting.md#rollcallnoleader
+          summary: The cluster {{ $labels.namespace }} is degraded. Run "rollcall status {{ $labels.namespace }}".
+          runbook: docs/guides/troubleshooting.md#rollcallclusterdegraded
 
       # Handshake failures that a port scanner causes, such as certificate_missing, are not counted. Neither are
       # TOKEN_EXPIRED and CERTIFICATE_REQUIRED, with which the gateway closes streams even after a timely renewal.

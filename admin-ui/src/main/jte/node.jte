@@ -1,13 +1,17 @@
-@import io.rollcall.server.registry.NodeStatus
 @import io.rollcall.server.admin.nodes.NodeModel
 @import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.view.IssueRow
+@import io.rollcall.server.registry.NodeStatus
+@import java.util.List
 @param NodeModel model
 !{var report = model.report();}
 <div class="page" data-testid="node">
 <div class="heading">
 <div>
-    <p class="small"><a href="/namespaces/${model.namespace()}">${model.namespace()}</a></p>
-    <h1 class="title">Node ${model.id()}${model.row().flatMap(row -> row.name()).map(name -> ": " + name).orElse("")}@if(report.isPresent()) @template.part.state(state = report.get().node().state())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@template.part.readiness(readiness = report.get().node().readiness())@endif</h1>
+    <p class="small"><a href="/namespaces/${model.namespace()}">${model.namespace()}</a> @template.part.health(cluster = model.cluster().cluster())</p>
+    <h1 class="title">Node ${model.id()}${model.row().flatMap(row -> row.name()).map(name -> ": " + name).orElse("")}@if(model.row().isPresent()) @template.part.state(state = model.row().get().state())@endif@if(report.isPresent())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@if(!report.get().node().isLeaderEligible()) <span class="tag nowrap">not leader-eligible</span>@endif@endif</h1>
+    !{var notReady = model.row().flatMap(row -> row.notReady()).orElse(null);}
+    @if(notReady != null)<p class="reason" data-testid="not-ready"><strong>${Formats.capitalized(notReady.reason().label())}</strong>, @template.part.ago(time = notReady.since(), now = model.now()), at <span class="mono">${notReady.address()}</span>@if(!notReady.message().isEmpty()): @template.part.quotation(node = model.id(), message = notReady.message())@endif</p>@endif
     <p class="muted reason" data-testid="reason">${model.stateExplanation()}@if(model.likelyCause().isPresent()) <strong>Likely cause: ${model.likelyCause().get()}.</strong>@endif</p>
 </div>
 @if(model.row().isPresent())
@@ -27,11 +31,9 @@
     @template.part.problem(problem = model.problem().get(), now = model.now())
     @if(model.isClustered())<p class="small">Each gateway shows only its own refusals. If the node uses another one, also open this page on <a href="/gateways">that gateway</a>.</p>@endif
 </section>
-@endif
-@if(model.waiting().isPresent())
-<section class="card" aria-labelledby="h-waiting" data-testid="waiting">
-    <h2 id="h-waiting">${Formats.capitalized(model.waiting().get().label())}</h2>
-    <p class="sentence">${model.waiting().get().advice()}.</p>
+@elseif(!model.issues().isEmpty())
+<section class="card attention" aria-label="Needs attention" data-testid="attention">
+    <ul class="issues">@for(var issue : model.issues())@template.part.issue(row = new IssueRow(issue, List.of(model.cluster())), now = model.now(), isOpen = true, hasAction = false)@endfor</ul>
 </section>
 @endif
 @if(model.isManaged())@template.enrollment.node(model = model)@endif
@@ -43,13 +45,13 @@
     <h2 id="h-heartbeats">Heartbeats</h2>
     <svg class="strip" viewBox="0 0 1000 40" preserveAspectRatio="none" role="img" aria-label="${Formats.count(strip.ticks().size(), "heartbeat", "heartbeats")} in the last ${Formats.duration(strip.window())}, ${Formats.count(strip.pauses().size(), "gap", "gaps")}">
         <rect class="unknown" x="0" y="12" width="${strip.recordingStart()}" height="16"/>
-        @if(node.state() != NodeStatus.FAILED)<rect class="lease" x="${strip.lastTick()}" y="12" width="${strip.deadline() - strip.lastTick()}" height="16"/>@endif
+        @if(node.status() != NodeStatus.FAILED)<rect class="lease" x="${strip.lastTick()}" y="12" width="${strip.deadline() - strip.lastTick()}" height="16"/>@endif
         @for(var pause : strip.pauses())<rect class="pause" x="${pause.from()}" y="12" width="${pause.until() - pause.from()}" height="16"/>@endfor
         @for(var tick : strip.ticks())<path class="tick" d="M${tick} 8v24"/>@endfor
         <path class="now" d="M${strip.now()} 2v36"/>
         <path class="deadline" d="M${strip.deadline()} 2v36"/>
     </svg>
-    <p class="axis"><span class="nowrap">${Formats.duration(strip.window())} ago</span><span>@if(node.state() == NodeStatus.FAILED)lease expired ${Formats.ago(model.leaseExpiry(), model.now())}@else now; without a heartbeat, the lease expires in ${Formats.duration(model.until(model.leaseExpiry()))}@endif</span></p>
+    <p class="axis"><span class="nowrap">${Formats.duration(strip.window())} ago</span><span>@if(node.status() == NodeStatus.FAILED)lease ended ${Formats.ago(node.entry().statusSince(), model.now())}@else now; without a heartbeat, the lease expires in ${Formats.duration(model.until(model.leaseExpiry()))}@endif</span></p>
     <p class="small">Recorded since <time datetime="${details.heartbeats().since().toString()}">${Formats.timestamp(details.heartbeats().since())}</time>. Recording starts when this page is opened and stops an hour after the page is closed. Heartbeat every ${Formats.duration(details.heartbeatInterval())}.</p>
 </section>
 <div class="halves">
@@ -58,7 +60,6 @@
         <dl class="facts">
             <dt>Address</dt><dd><code>${node.details().address()}</code> <button class="button copy" type="button" data-copy="${node.details().address()}">Copy</button></dd>
             <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.entry().joinedAt(), model.now())}</span></dd>
-            <dt>${Formats.capitalized(node.state().name())} since</dt><dd><time datetime="${node.entry().statusSince().toString()}">${Formats.timestamp(node.entry().statusSince())}</time>, <span class="nowrap">${Formats.ago(node.entry().statusSince(), model.now())}</span></dd>
             <dt>Epoch</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
             <dt>Client version</dt><dd>@if(node.details().clientVersion() == null)<span class="muted">unknown</span>@else${node.details().clientVersion()}@endif</dd>

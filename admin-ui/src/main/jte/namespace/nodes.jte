@@ -54,7 +54,7 @@
         <strong class="num" id="selected"></strong>
         <p><button class="button" id="evict" type="submit">Evict…</button> <span class="small">Stops the node.</span></p>
         @if(model.mayRevoke())<p><button class="button" id="revoke" type="submit" formaction="/namespaces/${summary.name()}/revoke-nodes">Revoke…</button> <span class="small">Stops it and locks it out.</span></p>@endif
-        @if(model.mayRemove())<p><button class="button" id="remove" type="submit" formaction="/namespaces/${summary.name()}/remove-nodes">Remove…</button> <span class="small">${model.isManaged() ? "Frees a stopped node's ID." : "Drops a failed node."}</span></p>@endif
+        @if(model.mayRemove())<p><button class="button" id="remove" type="submit" formaction="/namespaces/${summary.name()}/remove-nodes">Remove…</button> <span class="small">${model.isManaged() ? "Retires a stopped node, and frees its ID." : "Retires a stopped node."}</span></p>@endif
     </form>
     @endif
     @if(selection.pages() > 1)

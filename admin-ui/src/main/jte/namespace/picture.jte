@@ -1,4 +1,4 @@
-@import io.rollcall.server.registry.NodeStatus
+@import io.rollcall.process.NodeState
 @import io.rollcall.server.admin.namespaces.NamespaceModel
 @import java.util.List
 @import java.util.Map
@@ -8,14 +8,11 @@
 @if(model.total() > 0 && ring.isPresent())
 <section class="card picture" aria-labelledby="h-picture">
     <h2 id="h-picture">Cluster</h2>
-    <p class="sr">${summary.leader().map(leader -> "Node " + leader.nodeId() + " is the leader").orElse("No leader")}; ${summary.active()} active, ${summary.suspected()} suspected, ${summary.failed()} failed. The node table lists all nodes.</p>
+    <p class="sr">${summary.leader().map(leader -> "Node " + leader.nodeId() + " is the leader").orElse("No leader")}; ${summary.cluster().ready()} of ${summary.cluster().expected()} ready. The node table lists all nodes.</p>
     @template.part.ring(ring = ring.get(), namespace = summary.name())
     <p class="legend">
         @if(ring.get().leader().isPresent())<span><span class="leader" aria-hidden="true">★</span>leader</span>@endif
-        @if(summary.active() > 0)@template.part.state(state = NodeStatus.ACTIVE)@endif
-        @if(model.notReady() > 0)<span><svg class="line" viewBox="0 0 18 12" aria-hidden="true"><circle class="unready" cx="9" cy="6" r="4"/></svg>not ready</span>@endif
-        @if(summary.suspected() > 0)@template.part.state(state = NodeStatus.SUSPECTED)@endif
-        @if(summary.failed() > 0)@template.part.state(state = NodeStatus.FAILED)@endif
+        @for(var state : NodeState.values())@if(summary.cluster().count(state) > 0)@template.part.state(state = state.label())@endif@endfor
         @for(var line : List.of(Map.entry("agrees", "report agrees"), Map.entry("differs", "report differs"), Map.entry("refused", "report refused"), Map.entry("unreported", "no report")))
         @if(ring.get().hasLine(line.getKey()))<span><svg class="line" viewBox="0 0 18 12" aria-hidden="true"><path class="spoke ${line.getKey()}" d="M0 6h18"/></svg>${line.getValue()}</span>@endif
         @endfor

@@ -10,21 +10,21 @@
     <table class="table stack namespaces">
         <thead><tr>
             <th scope="col" aria-sort="${model.ariaSort(NamespaceOrder.NAME)}"><a href="/namespaces${query.with(NamespaceOrder.NAME).queryString()}" id="sort-name">Name</a></th>
-            <th scope="col" aria-sort="${model.ariaSort(NamespaceOrder.SEVERITY)}"><a href="/namespaces${query.with(NamespaceOrder.SEVERITY).queryString()}" id="sort-severity">Issues</a></th>
+            <th scope="col" aria-sort="${model.ariaSort(NamespaceOrder.SEVERITY)}"><a href="/namespaces${query.with(NamespaceOrder.SEVERITY).queryString()}" id="sort-severity">Health</a></th>
+            <th scope="col">Issues</th>
             <th scope="col">Leader</th>
             <th scope="col" class="right minor">Term</th>
             <th scope="col" aria-sort="${model.ariaSort(NamespaceOrder.NODES)}"><a href="/namespaces${query.with(NamespaceOrder.NODES).queryString()}" id="sort-nodes">Nodes</a></th>
-            <th scope="col" class="right minor">Revision</th>
         </tr></thead>
         <tbody>
         @for(var namespace : model.rows())
             <tr data-namespace="${namespace.name()}" data-revision="${namespace.revision()}">
-                <th scope="row"><a id="ns-${namespace.name()}" href="/namespaces/${namespace.name()}">${namespace.name()}</a>@if(model.managed().contains(namespace.name())) <span class="tag">managed</span>@endif</th>
+                <th scope="row"><a id="ns-${namespace.name()}" href="/namespaces/${namespace.name()}">${namespace.name()}</a>@if(!namespace.cluster().software().isEmpty()) <span class="tag">${namespace.cluster().software()}</span>@endif@if(model.managed().contains(namespace.name())) <span class="tag">managed</span>@endif</th>
+                <td data-label="Health">@template.part.health(cluster = namespace.cluster())</td>
                 <td data-label="Issues" class="${namespace.issues().isEmpty() ? "no-issues" : "wrap"}">@if(namespace.issues().isEmpty())<span class="muted">none</span>@endif@for(var issue : namespace.issues())<p>@template.part.severity(severity = issue.severity()) ${issue.summary()}</p>@endfor</td>
                 <td data-label="Leader" data-testid="leader">@if(namespace.leader().isPresent())!{var leader = namespace.leader().get();}<span class="leader"><span aria-hidden="true">★</span> ${"node " + leader.nodeId()}</span> <span class="muted mono address">${leader.address()}</span>@else<span class="muted">none</span>@endif</td>
                 <td data-label="Term" class="right num minor">@if(namespace.term() == 0)<span class="muted">none</span>@else${Formats.number(namespace.term())}@endif</td>
-                <td data-label="Nodes">@if(namespace.nodes() == 0)<span class="muted">none</span>@else@template.part.counts(active = namespace.active(), suspected = namespace.suspected(), failed = namespace.failed(), all = false)@endif</td>
-                <td data-label="Revision" class="right num minor">${Formats.number(namespace.revision())}</td>
+                <td data-label="Nodes">@if(namespace.nodes() == 0)<span class="muted">none</span>@else@template.part.counts(counts = namespace.cluster()::count)@endif</td>
             </tr>
         @endfor
         </tbody>

@@ -1,22 +1,20 @@
 @import io.rollcall.server.admin.overview.Totals
 @import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.registry.health.Health
 @param Totals model
-<h1 class="sr">Overview</h1>
 <section class="tiles" aria-label="Totals">
     <div class="card tile">
         <h2>Namespaces</h2>
-        <p class="big num" data-testid="namespaces">${Formats.number(model.namespaces())}</p>
-        <p class="small">@if(model.problems() + model.warnings() == 0)@if(model.namespaces() > 0)All healthy@else None configured@endif@endif@if(model.problems() > 0)<a href="/namespaces?show=attention">${Formats.number(model.problems())} with a problem</a>@endif@if(model.problems() > 0 && model.warnings() > 0)<br>@endif@if(model.warnings() > 0)<a href="/namespaces?show=attention">${Formats.number(model.warnings())} with a warning</a>@endif</p>
+        <p class="big num" data-testid="namespaces">${Formats.number(model.namespaces().size())}</p>
+        <p class="counts" data-testid="clusters">@if(model.namespaces().isEmpty())<span class="muted">None configured</span>@endif@for(var health : Health.values())@if(model.count(health) > 0)<span class="health ${health.label()}-cluster">${Formats.number(model.count(health))} ${health.label()}</span> @endif@endfor</p>
     </div>
     <div class="card tile wide">
         <h2>Nodes</h2>
         <p class="big num" data-testid="nodes">${Formats.number(model.nodes())}</p>
-        @template.part.counts(active = model.active(), suspected = model.suspected(), failed = model.failed())
-        @if(model.unhealthyHistory().largest() == 0 || model.unhealthyLine().line().isEmpty())
-            @template.part.bar(active = model.active(), suspected = model.suspected(), failed = model.failed())
-        @else
-            <svg class="sparkline unhealthy" viewBox="0 0 120 24" preserveAspectRatio="none" aria-hidden="true"><path class="area suspected" d="${model.unhealthyLine().area()}"/><path class="area failed" d="${model.failedLine().area()}"/></svg>
-            <p class="small">Peak: ${Formats.number(model.unhealthyHistory().largest())} suspected or failed</p>
+        @template.part.counts(counts = model::count)
+        @if(model.notReadyHistory().largest() > 0 && !model.notReadyLine().line().isEmpty())
+            <svg class="sparkline unhealthy" viewBox="0 0 120 24" preserveAspectRatio="none" aria-hidden="true"><path class="area" d="${model.notReadyLine().area()}"/></svg>
+            <p class="small">Peak: ${Formats.number(model.notReadyHistory().largest())} not ready</p>
         @endif
     </div>
     <div class="card tile" data-testid="heartbeats">

@@ -1,14 +1,29 @@
-@import io.rollcall.server.admin.view.Issue
 @import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.admin.view.IssueRow
 @import java.time.Instant
-@param Issue issue
+@param IssueRow row
 @param Instant now
-<li class="alert" data-severity="${issue.severity().name().toLowerCase(java.util.Locale.ROOT)}">
+@param boolean namesCluster = false
+@param boolean isOpen = false
+@param boolean hasAction = true
+!{var issue = row.issue();}
+!{var namespaces = row.namespaces();}
+<li class="issue" data-severity="${Parameters.enumValue(issue.severity())}" data-cause="${issue.cause()}">
     @template.part.severity(severity = issue.severity())
-    <div>
-        <p class="summary">${issue.summary()}</p>
-        <p class="detail ${Formats.sentenceClass(issue.consequence())}">${issue.consequence()}</p>
-        <p class="detail remedy ${Formats.sentenceClass(issue.remedy())}">${issue.remedy()}</p>
-    </div>
+    @if(namesCluster && namespaces.size() == 1)
+    <p class="subject"><a class="clip" id="${row.id()}-namespace" href="/namespaces/${namespaces.get(0).name()}" title="${namespaces.get(0).name()}">${namespaces.get(0).name()}</a> @template.part.health(cluster = namespaces.get(0).cluster())</p>
+    @elseif(namespaces.size() > 1)
+    <p class="subject"><a id="${row.id()}-namespace" href="/namespaces?show=attention">${Formats.number(namespaces.size())} namespaces</a></p>
+    @endif
+    <details id="${row.id()}" open="${isOpen}">
+        <summary id="${row.id()}-summary"><span class="summary">${issue.summary()}</span>@if(!issue.message().isEmpty()) @template.part.quotation(node = issue.nodes().get(0), message = issue.message())@endif</summary>
+        <dl>
+            <dt>Effect</dt><dd class="detail ${Formats.sentenceClass(issue.consequence())}">${issue.consequence()}</dd>
+            <dt>Next step</dt><dd class="remedy ${Formats.sentenceClass(issue.remedy())}">${issue.remedy()}</dd>
+            @if(!issue.lastResort().isEmpty())<dt>Last resort</dt><dd class="detail sentence">${issue.lastResort()}</dd>@endif
+        </dl>
+    </details>
     @template.part.ago(time = issue.since(), now = now)
+    @if(hasAction)<a class="step" id="${row.id()}-action" href="${row.action().path()}">${row.action().label()}</a>@endif
 </li>

@@ -40,6 +40,31 @@ class BootstrapState(_message.Message):
     epoch: int
     def __init__(self, epoch: _Optional[int] = ..., bootstrap_node_id: _Optional[int] = ..., confirmed: bool = ...) -> None: ...
 
+class ClusterSummary(_message.Message):
+    __slots__ = ["expected", "health", "issues", "nodes", "not_ready", "since", "software"]
+    class NodesEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: int
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
+    EXPECTED_FIELD_NUMBER: _ClassVar[int]
+    HEALTH_FIELD_NUMBER: _ClassVar[int]
+    ISSUES_FIELD_NUMBER: _ClassVar[int]
+    NODES_FIELD_NUMBER: _ClassVar[int]
+    NOT_READY_FIELD_NUMBER: _ClassVar[int]
+    SINCE_FIELD_NUMBER: _ClassVar[int]
+    SOFTWARE_FIELD_NUMBER: _ClassVar[int]
+    expected: int
+    health: str
+    issues: _containers.RepeatedCompositeFieldContainer[IssueSummary]
+    nodes: _containers.ScalarMap[str, int]
+    not_ready: _containers.RepeatedCompositeFieldContainer[NodeSummary]
+    since: str
+    software: str
+    def __init__(self, health: _Optional[str] = ..., since: _Optional[str] = ..., expected: _Optional[int] = ..., software: _Optional[str] = ..., nodes: _Optional[_Mapping[str, int]] = ..., not_ready: _Optional[_Iterable[_Union[NodeSummary, _Mapping]]] = ..., issues: _Optional[_Iterable[_Union[IssueSummary, _Mapping]]] = ...) -> None: ...
+
 class GetLeaderRequest(_message.Message):
     __slots__ = ["not_before"]
     NOT_BEFORE_FIELD_NUMBER: _ClassVar[int]
@@ -119,17 +144,20 @@ class GetNodesResponse(_message.Message):
     def __init__(self, nodes: _Optional[_Iterable[_Union[NodeInfo, _Mapping]]] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., next_page_token: _Optional[str] = ..., unchanged: bool = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ...) -> None: ...
 
 class GetStatsRequest(_message.Message):
-    __slots__ = ["not_before"]
+    __slots__ = ["not_before", "with_cluster"]
     NOT_BEFORE_FIELD_NUMBER: _ClassVar[int]
+    WITH_CLUSTER_FIELD_NUMBER: _ClassVar[int]
     not_before: Position
-    def __init__(self, not_before: _Optional[_Union[Position, _Mapping]] = ...) -> None: ...
+    with_cluster: bool
+    def __init__(self, not_before: _Optional[_Union[Position, _Mapping]] = ..., with_cluster: bool = ...) -> None: ...
 
 class GetStatsResponse(_message.Message):
-    __slots__ = ["active_nodes", "bootstrap_initiated", "bootstrap_policy", "branch", "epoch", "failed_nodes", "leader_id", "leader_node_id", "registry_id", "registry_version", "revision", "state_age_ms", "suspected_nodes", "term", "total_nodes", "uptime"]
+    __slots__ = ["active_nodes", "bootstrap_initiated", "bootstrap_policy", "branch", "cluster", "epoch", "failed_nodes", "leader_id", "leader_node_id", "registry_id", "registry_version", "revision", "state_age_ms", "suspected_nodes", "term", "total_nodes", "uptime"]
     ACTIVE_NODES_FIELD_NUMBER: _ClassVar[int]
     BOOTSTRAP_INITIATED_FIELD_NUMBER: _ClassVar[int]
     BOOTSTRAP_POLICY_FIELD_NUMBER: _ClassVar[int]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
+    CLUSTER_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     FAILED_NODES_FIELD_NUMBER: _ClassVar[int]
     LEADER_ID_FIELD_NUMBER: _ClassVar[int]
@@ -146,6 +174,7 @@ class GetStatsResponse(_message.Message):
     bootstrap_initiated: bool
     bootstrap_policy: str
     branch: int
+    cluster: ClusterSummary
     epoch: int
     failed_nodes: int
     leader_id: int
@@ -158,7 +187,7 @@ class GetStatsResponse(_message.Message):
     term: int
     total_nodes: int
     uptime: float
-    def __init__(self, total_nodes: _Optional[int] = ..., active_nodes: _Optional[int] = ..., leader_id: _Optional[int] = ..., registry_version: _Optional[int] = ..., bootstrap_initiated: bool = ..., uptime: _Optional[float] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., suspected_nodes: _Optional[int] = ..., failed_nodes: _Optional[int] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., leader_node_id: _Optional[int] = ..., bootstrap_policy: _Optional[str] = ...) -> None: ...
+    def __init__(self, total_nodes: _Optional[int] = ..., active_nodes: _Optional[int] = ..., leader_id: _Optional[int] = ..., registry_version: _Optional[int] = ..., bootstrap_initiated: bool = ..., uptime: _Optional[float] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., suspected_nodes: _Optional[int] = ..., failed_nodes: _Optional[int] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., leader_node_id: _Optional[int] = ..., bootstrap_policy: _Optional[str] = ..., cluster: _Optional[_Union[ClusterSummary, _Mapping]] = ...) -> None: ...
 
 class HealthCheckRequest(_message.Message):
     __slots__ = ["enrollment_version"]
@@ -217,6 +246,28 @@ class HeartbeatResponse(_message.Message):
     revision: int
     status: str
     def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ...) -> None: ...
+
+class IssueSummary(_message.Message):
+    __slots__ = ["cause", "consequence", "last_resort", "message", "nodes", "remedy", "severity", "since", "summary"]
+    CAUSE_FIELD_NUMBER: _ClassVar[int]
+    CONSEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    LAST_RESORT_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    NODES_FIELD_NUMBER: _ClassVar[int]
+    REMEDY_FIELD_NUMBER: _ClassVar[int]
+    SEVERITY_FIELD_NUMBER: _ClassVar[int]
+    SINCE_FIELD_NUMBER: _ClassVar[int]
+    SUMMARY_FIELD_NUMBER: _ClassVar[int]
+    cause: str
+    consequence: str
+    last_resort: str
+    message: str
+    nodes: _containers.RepeatedScalarFieldContainer[int]
+    remedy: str
+    severity: str
+    since: str
+    summary: str
+    def __init__(self, severity: _Optional[str] = ..., cause: _Optional[str] = ..., summary: _Optional[str] = ..., since: _Optional[str] = ..., consequence: _Optional[str] = ..., remedy: _Optional[str] = ..., last_resort: _Optional[str] = ..., nodes: _Optional[_Iterable[int]] = ..., message: _Optional[str] = ...) -> None: ...
 
 class LeaderConflict(_message.Message):
     __slots__ = ["claimant_id", "leader_id", "reported_by", "term"]
@@ -280,6 +331,22 @@ class NodeInfo(_message.Message):
     status: str
     unready: bool
     def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ..., unready: bool = ..., client_version: _Optional[str] = ...) -> None: ...
+
+class NodeSummary(_message.Message):
+    __slots__ = ["address", "message", "node_id", "reason", "since", "state"]
+    ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    SINCE_FIELD_NUMBER: _ClassVar[int]
+    STATE_FIELD_NUMBER: _ClassVar[int]
+    address: str
+    message: str
+    node_id: int
+    reason: str
+    since: str
+    state: str
+    def __init__(self, node_id: _Optional[int] = ..., state: _Optional[str] = ..., reason: _Optional[str] = ..., since: _Optional[str] = ..., address: _Optional[str] = ..., message: _Optional[str] = ...) -> None: ...
 
 class Position(_message.Message):
     __slots__ = ["branch", "registry_id", "revision"]
@@ -399,14 +466,18 @@ class RegisterNodeResponse(_message.Message):
     def __init__(self, status: _Optional[str] = ..., node_id: _Optional[int] = ..., is_bootstrap: bool = ..., registry_version: _Optional[int] = ..., nodes: _Optional[_Iterable[_Union[NodeInfo, _Mapping]]] = ..., leader: _Optional[_Union[NodeInfo, _Mapping]] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ..., term: _Optional[int] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class RemoveNodeRequest(_message.Message):
-    __slots__ = ["explicit_node_id", "incarnation", "node_id"]
+    __slots__ = ["explicit_node_id", "failure", "incarnation", "node_id", "retire"]
     EXPLICIT_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    FAILURE_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    RETIRE_FIELD_NUMBER: _ClassVar[int]
     explicit_node_id: int
+    failure: str
     incarnation: int
     node_id: int
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., explicit_node_id: _Optional[int] = ...) -> None: ...
+    retire: bool
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., explicit_node_id: _Optional[int] = ..., failure: _Optional[str] = ..., retire: bool = ...) -> None: ...
 
 class RemoveNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "message", "node_id", "registry_id", "revision", "status"]

@@ -39,6 +39,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryPart;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.TenantPart;
@@ -121,6 +122,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         () -> listeners
                                 .lastHour()
                                 .sample(
+                                        name -> registry.find(name).map(found -> ClusterHealth.of(registry, found)),
                                         api.service::takeHeartbeatCount,
                                         nodes.leases()::heartbeatAgeP99Millis,
                                         api.metrics.handlingTimes()::p99Micros),
@@ -158,7 +160,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 actions,
                 views,
                 diagnoses,
-                new NamespaceAttention(nodes.sweeper()::massFailure, registry.storeHealth(), base.alarms(), diagnoses),
+                new NamespaceAttention(registry.storeHealth(), base.alarms(), diagnoses),
                 new QuotaUsage(
                         tenants.quotas(),
                         tenants.enrollment().collector(),

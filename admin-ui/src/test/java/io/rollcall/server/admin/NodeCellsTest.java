@@ -3,9 +3,9 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.process.NodeState;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.admin.view.NodeCells.Cell;
-import io.rollcall.server.registry.NodeStatus;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,12 +14,12 @@ class NodeCellsTest {
     @Test
     void eachNodeHasACell() {
         assertThat(describe(cells(1)))
-                .containsExactly("1 ACTIVE", "2 ACTIVE leader", "3 FAILED", "9 SUSPECTED", "10 ACTIVE");
+                .containsExactly("1 READY", "2 READY leader", "3 FAILED", "9 SUSPECTED", "10 READY");
     }
 
     @Test
     void sharedCell_showsTheWorstState_andTheLeader() {
-        assertThat(describe(cells(2))).containsExactly("1 ACTIVE leader", "3 FAILED", "10 ACTIVE");
+        assertThat(describe(cells(2))).containsExactly("1 READY leader", "3 FAILED", "10 READY");
         assertThat(describe(cells(100))).containsExactly("1 FAILED leader");
     }
 
@@ -32,11 +32,11 @@ class NodeCellsTest {
     private static NodeCells cells(int nodesPerCell) {
         return NodeCells.of(
                 Stream.of(
-                        new Cell(1, NodeStatus.ACTIVE, false),
-                        new Cell(2, NodeStatus.ACTIVE, true),
-                        new Cell(3, NodeStatus.FAILED, false),
-                        new Cell(9, NodeStatus.SUSPECTED, false),
-                        new Cell(10, NodeStatus.ACTIVE, false)),
+                        new Cell(1, NodeState.READY, false),
+                        new Cell(2, NodeState.READY, true),
+                        new Cell(3, NodeState.FAILED, false),
+                        new Cell(9, NodeState.SUSPECTED, false),
+                        new Cell(10, NodeState.READY, false)),
                 nodesPerCell);
     }
 

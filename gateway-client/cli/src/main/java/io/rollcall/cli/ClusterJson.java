@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.client.ClusterView;
+import io.rollcall.client.GatewayClient;
 import io.rollcall.client.LeaderConflict;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.Stats;
+import io.rollcall.client.internal.session.HealthCalls;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /** Converts the replies of the node port to the administration API's schema {@code Status}, and to parts of it. */
@@ -18,23 +18,23 @@ final class ClusterJson {
 
     private ClusterJson() {}
 
-    static ObjectNode status(String namespace, ClusterView view, Stats stats) {
+    /** Reads the protocol's {@code ClusterSummary}. */
+    static ObjectNode summary(GatewayClient client) {
+        return Json.object(HealthCalls.summary(client));
+    }
+
+    static ObjectNode status(String namespace, ClusterView view, Stats stats, ObjectNode summary) {
         ObjectNode json = cluster(namespace, view)
                 .put("bootstrap_policy", stats.bootstrapPolicy())
                 .put("gateway_uptime", stats.uptime().toSeconds());
-        List<String> statuses =
-                view.allNodes().values().stream().map(Formats::status).toList();
-        ObjectNode counts = json.putObject("nodes").put("total", statuses.size());
-        for (String status : List.of("active", "suspected", "failed")) {
-            counts.put(status, Collections.frequency(statuses, status));
-        }
-        return json;
+        json.setAll(summary);
+        return json.without("not_ready");
     }
 
     /** Returns the leader and the bootstrap state as in {@link #status}, and the live nodes as in the node list. */
     static ObjectNode view(String namespace, ClusterView view) {
         ObjectNode json = cluster(namespace, view);
-        view.nodes().values().stream().map(new NodeJson(view)::of).forEach(json.putArray("nodes")::add);
+        view.nodes().values().stream().map(node -> NodeJson.of(view, node)).forEach(json.putArray("nodes")::add);
         return json;
     }
 

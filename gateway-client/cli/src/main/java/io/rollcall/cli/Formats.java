@@ -5,17 +5,17 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
-import io.rollcall.net.HostPort;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.process.NodeState;
+import io.rollcall.text.Printable;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the gateway's responses as JSON objects and as text. */
@@ -27,50 +27,44 @@ final class Formats {
         return node.status().name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns those of the words "joining", "unready" and "ineligible" that apply to the node. */
-    static List<String> roles(JsonNode node) {
-        List<String> roles = new ArrayList<>();
-        if (node.path("joining").asBoolean()) {
-            roles.add("joining");
-        } else if (holdsLease(node) && !node.path("ready").asBoolean()) {
-            roles.add("unready");
-        }
-        if (!node.path("leader_eligible").asBoolean(true)) {
-            roles.add("ineligible");
-        }
-        return roles;
-    }
-
     static boolean holdsLease(JsonNode node) {
-        return List.of("active", "suspected").contains(node.path("status").asText());
+        return Stream.of(NodeState.values())
+                .anyMatch(state -> state.holdsLease()
+                        && state.label().equals(node.path("state").asText()));
     }
 
     static List<String> capabilities(JsonNode node) {
         return node.path("capabilities").valueStream().map(JsonNode::asText).toList();
     }
 
-    /** Returns what a node waits for, or an empty string. The supervisor of a stopped server states its own reason. */
-    static String progress(JsonNode node) {
-        String summary = node.at("/waiting/summary").asText();
-        if (!node.at("/waiting/reason").asText().equals(NodeJson.SERVER_STOPPED)) {
-            return summary;
-        }
-        Map<String, String> metadata = new HashMap<>();
-        node.path("metadata").forEachEntry((key, value) -> metadata.put(key, value.asText()));
-        return SupervisorStatus.of(metadata).describeWait().orElse(summary);
+    /** Returns why a node is not ready, followed by the node's own words, or an empty string. */
+    static String reason(JsonNode node) {
+        return (node.path("reason").asText().replace('_', ' ') + quotation(node, " ")).strip();
+    }
+
+    /** Returns the introduction and the quoted {@code message} of a node or an issue, or an empty string. */
+    static String quotation(JsonNode object, String introduction) {
+        String message = object.path("message").asText();
+        return message.isEmpty() ? "" : introduction + Printable.quotation(message);
+    }
+
+    /** Returns a text such as "2 of 3". */
+    static String readyCount(JsonNode cluster) {
+        return cluster.at("/nodes/ready").asInt() + " of "
+                + cluster.path("expected").asInt();
+    }
+
+    /** Returns a text such as "3 min ago", or a hyphen if the value is not a time. */
+    static String ago(JsonNode time) {
+        return time.isTextual()
+                ? duration(Duration.between(Instant.parse(time.asText()), Instant.now())) + " ago"
+                : "-";
     }
 
     /** Describes why a session or a watch is retrying. Refused credentials are not an outage of the gateway. */
     static String outage(GatewayException cause) {
         return (cause.isTransient() ? "gateway unavailable, retrying: " : "action needed, retrying: ")
                 + cause.getMessage();
-    }
-
-    /** Returns an empty string for a node that is not registered. */
-    static String address(JsonNode node) {
-        return node.has("port")
-                ? HostPort.text(node.path("host").asText(), node.path("port").asInt())
-                : "";
     }
 
     /** Describes a conflict between leader reports, or returns empty if the JSON value is null. */

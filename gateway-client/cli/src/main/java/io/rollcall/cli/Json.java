@@ -27,6 +27,10 @@ final class Json {
         return MAPPER.createObjectNode();
     }
 
+    static ObjectNode object(Map<String, ?> fields) {
+        return MAPPER.valueToTree(fields);
+    }
+
     /** Returns an object's fields, in their order. */
     static Map<String, JsonNode> fields(JsonNode object) {
         Map<String, JsonNode> fields = new LinkedHashMap<>();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Leadership;
+import io.rollcall.net.HostPort;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
@@ -29,8 +30,11 @@ final class LeaderCommand extends EitherPortCommand.OnCluster {
     private void print(JsonNode leadership, Duration age) {
         JsonNode leader = leadership.path("leader");
         long term = leadership.path("term").asLong();
-        String text =
-                leader.isObject() ? "node " + text(leader, "node_id") + " at " + Formats.address(leader) : "no leader";
+        String text = leader.isObject()
+                ? "node " + text(leader, "node_id") + " at "
+                        + HostPort.text(
+                                text(leader, "host"), leader.path("port").asInt())
+                : "no leader";
         output.print(Formats.withAge(leadership, age), text + (term == 0 ? "" : ", term " + term));
         Formats.conflict(leadership.path("conflict")).ifPresent(conflict -> output.note("conflict: " + conflict));
         exitCode = leader.isObject() ? ExitCode.OK : ExitCode.NOT_FOUND;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "3:no gateway is reachable",
             "4:the credentials are invalid or were refused",
             "5:the node, namespace or token was not found, or there is no leader",
-            "6:doctor found a problem",
+            "6:doctor found a problem, or a checked cluster is not healthy",
             "7:the server that 'run' started has failed",
             "70:internal error",
             "74:standard output or a file cannot be written"

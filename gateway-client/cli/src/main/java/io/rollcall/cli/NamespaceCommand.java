@@ -77,13 +77,12 @@ final class NamespaceCommand {
             lists.path("unserved").forEach(all::add);
             printList(
                     all,
-                    List.of("NAMESPACE", "TYPE", "ACTIVE", "SUSPECTED", "FAILED", "LEADER"),
+                    List.of("NAMESPACE", "TYPE", "HEALTH", "READY", "LEADER"),
                     namespace -> List.of(
                             text(namespace, "name"),
                             namespace.path("cause").asText(ManagedNamespaceFormat.type(namespace)),
-                            text(namespace.path("nodes"), "active"),
-                            text(namespace.path("nodes"), "suspected"),
-                            text(namespace.path("nodes"), "failed"),
+                            text(namespace, "health"),
+                            namespace.has("health") ? Formats.readyCount(namespace) : "-",
                             text(namespace.path("leader"), "node_id")));
         }
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeFormat {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
-    private static final List<String> NAMES = List.of("node_id", "host", "port", "address", "status");
+    private static final List<String> NAMES = List.of("node_id", "host", "port", "address", "state");
     private static final String METADATA_PREFIX = "metadata.";
 
     private final String format;
@@ -51,9 +51,6 @@ final class NodeFormat {
     }
 
     private static @Nullable String value(JsonNode node, String name) {
-        if (name.equals("address")) {
-            return node.has("port") ? Formats.address(node) : null;
-        }
         JsonNode value = name.startsWith(METADATA_PREFIX)
                 ? node.path("metadata").get(name.substring(METADATA_PREFIX.length()))
                 : node.get(name);

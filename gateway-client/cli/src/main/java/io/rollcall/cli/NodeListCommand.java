@@ -1,11 +1,11 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
-import io.rollcall.client.Node;
 import io.rollcall.client.Stats;
-import io.rollcall.text.Consequences;
+import io.rollcall.process.NodeState;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
         name = "list",
         description = {
             "Lists a namespace's nodes.",
-            "If a node is not ready, the column PROGRESS shows what it waits for. With admin.json, the list also has"
-                    + " names, credentials, offline nodes, operators and readers."
+            "If a node is not ready, the column REASON shows why, with the node's own words in quotes. With admin.json, the list also has"
+                    + " names, credentials, all enrolled nodes, operators and readers."
         },
         footer = {
             "  rollcall node list alpha --state offline --search gpu",
@@ -30,13 +30,14 @@ import picocli.CommandLine.Option;
         })
 final class NodeListCommand extends EitherPortCommand.OnCluster {
 
-    private static final List<String> REGISTERED_STATES = List.of("active", "suspected", "failed");
+    private static final List<String> NODE_STATES =
+            Stream.of(NodeState.values()).map(NodeState::label).toList();
 
     @Option(
             names = "--state",
             paramLabel = "STATE",
             description =
-                    "Lists only nodes that are active, suspected or failed. With admin.json, also offline, ephemeral, outdated, expired or revoked.")
+                    "Lists only nodes that are ready, joining, unready, suspected, failed or offline. With admin.json, also ephemeral, outdated, expired or revoked.")
     private String state = "";
 
     @Option(
@@ -57,7 +58,7 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
             paramLabel = "TEMPLATE",
             description =
                     "Prints each node with this template. The placeholders are {node_id}, {host}, {port}, {address},"
-                            + " {status} and {metadata.KEY}. Skips the nodes that lack a value and, without --state, those that hold no lease.")
+                            + " {state} and {metadata.KEY}. Skips the nodes that lack a value and, without --state, those that hold no lease.")
     private @Nullable String format;
 
     private @Nullable NodeFormat template;
@@ -82,27 +83,27 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
 
     @Override
     void run(GatewayClient client) throws InterruptedException {
-        if (!state.isEmpty() && !REGISTERED_STATES.contains(state)) {
-            throw new IllegalArgumentException("--state: " + state + " (expected: one of " + REGISTERED_STATES
+        if (!state.isEmpty() && !NODE_STATES.contains(state)) {
+            throw new IllegalArgumentException("--state: " + state + " (expected: one of " + NODE_STATES
                     + "; the other states require NAMESPACE and admin.json)");
         }
         Stats stats = stats(client);
         ClusterView view = snapshot(client);
-        Stream<JsonNode> nodes = view.allNodes().values().stream()
-                .filter(node -> state.isEmpty() || state.equals(Formats.status(node)))
-                .filter(this::matchesSearch)
-                .map(new NodeJson(view)::of);
-        print(nodes, ClusterJson.status(client.namespace(), view, stats), stats.age());
+        ObjectNode summary = ClusterJson.summary(client);
+        Stream<JsonNode> nodes = NodeJson.all(view, summary).stream()
+                .filter(node -> state.isEmpty() || state.equals(text(node, "state")))
+                .filter(this::matchesSearch);
+        print(nodes, ClusterJson.status(client.namespace(), view, stats, summary), stats.age());
     }
 
     /** Follows the rules of the API's parameter {@code text}. */
-    private boolean matchesSearch(Node node) {
+    private boolean matchesSearch(JsonNode node) {
         String text = search.strip();
-        List<String> details = new ArrayList<>(node.capabilities());
-        details.add(node.address());
-        node.metadata().forEach((key, value) -> details.add(key + "=" + value));
-        return Integer.toString(node.id()).startsWith(text)
-                || text.equals("node/" + node.id())
+        List<String> details = new ArrayList<>(Formats.capabilities(node));
+        details.add(text(node, "address"));
+        node.path("metadata").forEachEntry((key, value) -> details.add(key + "=" + value.asText()));
+        return text(node, "node_id").startsWith(text)
+                || text.equals(text(node, "identity"))
                 || details.stream().anyMatch(it -> it.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT)));
     }
 
@@ -118,22 +119,12 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
                     .map(template::line)
                     .forEach(line -> line.ifPresent(output::formatted));
         } else {
-            NodeTable.print(output, nodes, namespace().isPresent());
+            NodeTable.print(output, nodes, namespace().isPresent(), false);
             Formats.conflict(status.path("conflict")).ifPresent(conflict -> output.note("conflict: " + conflict));
-            if (nodes.stream()
-                    .anyMatch(node -> node.at("/waiting/reason").asText().equals(NodeJson.NO_READY_MEMBER))) {
-                output.note("No ready member is left. " + remedy(status));
+            if (status.hasNonNull("since")) {
+                output.note("The cluster is " + text(status, "health")
+                        + ". 'rollcall status' with the same namespace or credentials shows the next step.");
             }
         }
-    }
-
-    /** Never advises a reset, because only the gateway knows whether members have disks. */
-    private static String remedy(JsonNode status) {
-        return text(status, "bootstrap_policy").equals("once")
-                ? "First " + Consequences.INSTEAD_OF_A_RESET
-                        + ". If the cluster keeps its state only in memory, set its bootstrap policy to when-empty."
-                        + " The console lists any further options."
-                : "A waiting node creates a new cluster, unless the members have disks or are still running."
-                        + " Its log states the time left, and how to end the wait.";
     }
 }

@@ -1,35 +1,38 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Prints the table of {@code rollcall node list}. */
+/** Prints the table of {@code rollcall node list}, and its short form for {@code rollcall status}. */
 final class NodeTable {
 
     private static final List<String> ADMINISTRATORS_ONLY = List.of("NAME", "CREDENTIALS", "RENEWED");
+    private static final List<String> DETAILS = List.of("SEEN", "CAPABILITIES", "CREDENTIALS", "RENEWED");
 
     private NodeTable() {}
 
-    static void print(Output output, List<JsonNode> nodes, boolean isAdministrator) {
+    static void print(Output output, List<JsonNode> nodes, boolean isAdministrator, boolean isShort) {
         Map<String, Function<JsonNode, String>> columns = new LinkedHashMap<>();
         columns.put("NODE", node -> node.path(node.has("node_id") ? "node_id" : "identity")
                 .asText());
         columns.put("NAME", node -> node.path("name").asText(""));
-        columns.put("ROLE", node -> node.path("leader").asBoolean() ? "leader" : String.join(",", Formats.roles(node)));
-        columns.put("STATUS", node -> node.path("status").asText());
-        columns.put("ADDRESS", Formats::address);
-        columns.put("SEEN", node -> ago(node.path("last_seen")));
+        columns.put("ROLE", NodeTable::role);
+        columns.put("STATE", node -> node.path("state").asText());
+        columns.put("ADDRESS", node -> node.path("address").asText());
+        columns.put("SEEN", node -> Formats.ago(node.path("last_seen")));
         columns.put("CAPABILITIES", node -> String.join(",", Formats.capabilities(node)));
         columns.put("CREDENTIALS", node -> credentials(node.path("enrollment")));
-        columns.put("RENEWED", node -> ago(node.at("/enrollment/renewed_at")));
-        if (nodes.stream().anyMatch(node -> node.hasNonNull("waiting"))) {
-            columns.put("PROGRESS", Formats::progress);
+        columns.put("RENEWED", node -> Formats.ago(node.at("/enrollment/renewed_at")));
+        if (nodes.stream().anyMatch(node -> node.hasNonNull("since"))) {
+            columns.put("SINCE", node -> Formats.ago(node.path("since")));
+            columns.put("REASON", Formats::reason);
+        }
+        if (isShort) {
+            columns.keySet().removeAll(DETAILS);
         }
         if (!isAdministrator) {
             columns.keySet().removeAll(ADMINISTRATORS_ONLY);
@@ -46,10 +49,11 @@ final class NodeTable {
                 .toList();
     }
 
-    private static String ago(JsonNode time) {
-        return time.isTextual()
-                ? Formats.duration(Duration.between(Instant.parse(time.asText()), Instant.now())) + " ago"
-                : "";
+    private static String role(JsonNode node) {
+        if (node.path("leader").asBoolean()) {
+            return "leader";
+        }
+        return node.path("leader_eligible").asBoolean(true) ? "" : "ineligible";
     }
 
     private static String credentials(JsonNode enrollment) {

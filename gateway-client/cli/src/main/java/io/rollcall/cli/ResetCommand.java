@@ -3,9 +3,11 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Stats;
+import io.rollcall.process.NodeState;
 import io.rollcall.text.Consequences;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,8 +37,10 @@ final class ResetCommand extends EitherPortCommand.OnCluster {
     void run(AdminClient api) {
         JsonNode status = api.get(path("status"));
         long epoch = status.path("epoch").asLong();
-        int running = status.at("/nodes/active").asInt()
-                + status.at("/nodes/suspected").asInt();
+        int running = Stream.of(NodeState.values())
+                .filter(NodeState::holdsLease)
+                .mapToInt(state -> status.path("nodes").path(state.label()).asInt())
+                .sum();
         reset(
                 text(status, "namespace"),
                 epoch,

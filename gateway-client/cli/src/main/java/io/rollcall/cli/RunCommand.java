@@ -128,7 +128,8 @@ final class RunCommand extends GatewayCommand {
             String host = options.host().isPresent()
                     ? options.host().get()
                     : LocalAddress.await(client, locked, recipe.checkInterval(), manager, this::log);
-            LocalNode node = new LocalNode(client, options.describe(host, this::log), manager, this::log);
+            LocalNode node =
+                    new LocalNode(client, recipe.describe(options.describe(host, this::log)), manager, this::log);
             if (locked == null) {
                 new ServiceSupervisor(node, recipe).run();
             } else {

@@ -1,52 +1,142 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
 import io.rollcall.client.Stats;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        description = "Shows the state of a namespace's cluster.",
-        footer = {"  rollcall status alpha", "  rollcall status --credentials node --json"})
+        description = {
+            "Shows the health of all clusters, or the details of one.",
+            "Prints one line per cluster, worst first. With NAMESPACE or --credentials, prints the members, the reasons and the next step. Text in quotes comes from a node."
+        },
+        footer = {
+            "  rollcall status",
+            "  rollcall status orders --wait 5m --nodes 3",
+            "  rollcall status --credentials node --json"
+        })
 final class StatusCommand extends EitherPortCommand.OnCluster {
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    @Option(
+            names = "--check",
+            description = "Exits with 6 unless the cluster is healthy, or all clusters are healthy or empty.")
+    private boolean isChecked;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description =
+                    "Like --check, but first waits up to this long, also through an outage of the gateway. The last request may end later.")
+    private @Nullable Duration wait;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description =
+                    "Like --check, but also requires N ready nodes, because a new cluster is healthy with its first member.")
+    private int minReady;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        boolean isForAll = namespace().isEmpty()
+                && nodePortOption().isEmpty()
+                && (isGiven("--admin") || !gateway.hasCredentials());
+        if (isGiven("--nodes") && (isForAll || minReady < 1)) {
+            throw new IllegalArgumentException("--nodes must be at least 1, and requires NAMESPACE or --credentials");
+        }
+        if (!isForAll) {
+            return super.call();
+        }
+        AdminClient api = client();
+        JsonNode all = await(() -> api.get("/namespaces?sort=severity"), StatusCommand::areHealthy);
+        if (output.isJson()) {
+            all.path("namespaces").forEach(cluster -> output.json(Formats.withAge(cluster, api.age())));
+        } else {
+            new StatusText(output).printAll(all);
+        }
+        return exitCode;
+    }
 
     @Override
     void run(AdminClient api) {
-        print(api.get(path("status")), api.age());
+        JsonNode status = await(() -> api.get(path("status")), this::isHealthy);
+        print(status, () -> api.get(path("nodes")).path("nodes").valueStream().toList(), api.age());
     }
 
     @Override
     void run(GatewayClient client) throws InterruptedException {
+        ObjectNode summary = await(
+                () -> {
+                    client.stats(); // Moves to a current gateway (R2).
+                    return ClusterJson.summary(client);
+                },
+                this::isHealthy);
         Stats stats = stats(client);
-        print(ClusterJson.status(client.namespace(), snapshot(client), stats), stats.age());
+        ClusterView view = snapshot(client);
+        print(
+                ClusterJson.status(client.namespace(), view, stats, summary),
+                () -> NodeJson.all(view, summary),
+                stats.age());
     }
 
-    private void print(JsonNode status, Duration age) {
+    private void print(JsonNode status, Supplier<List<JsonNode>> nodes, Duration age) {
         if (output.isJson()) {
             output.json(Formats.withAge(status, age));
-            return;
+        } else {
+            new StatusText(output).printOne(status, nodes.get(), namespace().isPresent());
         }
-        JsonNode nodes = status.path("nodes");
-        String counts = text(nodes, "active") + " active, " + text(nodes, "suspected") + " suspected, "
-                + text(nodes, "failed") + " failed";
-        String leader = status.hasNonNull("leader") ? "node " + text(status.path("leader"), "node_id") : "none";
-        Duration uptime = Duration.ofSeconds(status.path("gateway_uptime").asLong());
-        List<List<String>> rows = new ArrayList<>(List.of(
-                List.of("nodes", text(nodes, "total") + " (" + counts + ")"),
-                List.of("leader", leader),
-                List.of("term", text(status, "term")),
-                List.of("bootstrap", text(status, "bootstrap")),
-                List.of("bootstrap policy", text(status, "bootstrap_policy")),
-                List.of("epoch", text(status, "epoch")),
-                List.of("revision", text(status, "revision")),
-                List.of("registry", text(status, "registry_id")),
-                List.of("gateway uptime", Formats.duration(uptime))));
-        Formats.conflict(status.path("conflict")).ifPresent(conflict -> rows.add(List.of("conflict", conflict)));
-        status.path("issues").forEach(issue -> rows.add(List.of("issue", text(issue, "summary"))));
-        output.table(List.of("namespace", text(status, "namespace")), rows);
+    }
+
+    private boolean isHealthy(JsonNode cluster) {
+        return text(cluster, "health").equals("healthy")
+                && cluster.at("/nodes/ready").asInt() >= minReady;
+    }
+
+    private static boolean areHealthy(JsonNode all) {
+        return all.path("namespaces").valueStream().allMatch(it -> text(it, "health")
+                        .matches("healthy|empty"))
+                && all.path("unserved").valueStream().noneMatch(it -> text(it, "cause")
+                        .equals("damaged"));
+    }
+
+    /** Repeats a read until its result is healthy or the wait is over, and sets the exit code from the last result. */
+    private <T extends JsonNode> T await(Supplier<T> read, Predicate<JsonNode> isHealthy) {
+        long start = System.nanoTime();
+        BooleanSupplier isOver = () -> wait == null || wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
+        while (true) {
+            try {
+                T result = read.get();
+                if (isHealthy.test(result)) {
+                    return result;
+                } else if (isOver.getAsBoolean()) {
+                    exitCode = isChecked || wait != null || minReady > 0 ? ExitCode.CHECK_FAILED : ExitCode.OK;
+                    return result;
+                }
+            } catch (AdminException | GatewayException e) {
+                if (isOver.getAsBoolean() || !isOutage(e)) {
+                    throw e;
+                }
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private static boolean isOutage(RuntimeException failure) {
+        return (failure instanceof GatewayException call && call.isTransient())
+                || (failure instanceof AdminException request && request.exitCode() == ExitCode.UNREACHABLE);
     }
 }

@@ -12,7 +12,6 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -87,10 +86,9 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
 
     /** Compares the lines of whole views, because a node's line also depends on the other nodes. */
     private void printDifferences(ClusterView view) {
-        NodeJson nodes = new NodeJson(view);
         Set<String> before = lines;
         lines = new LinkedHashSet<>();
-        view.allNodes().values().forEach(node -> lines.add(nodeText(nodes.of(node))));
+        view.allNodes().values().forEach(node -> lines.add(nodeText(NodeJson.of(view, node))));
         lines.add(leaderText(view));
         lines.add(bootstrapText(view));
         lines.stream().filter(line -> !before.contains(line)).forEach(this::print);
@@ -142,12 +140,11 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     }
 
     private static String nodeText(JsonNode node) {
-        List<String> roles = Formats.roles(node);
-        return "node " + node.path("node_id").asInt() + " "
-                + node.path("status").asText()
-                + (roles.isEmpty() ? "" : " (" + String.join(", ", roles) + ")") + " at " + Formats.address(node)
+        return "node " + node.path("node_id").asInt() + " " + node.path("state").asText()
+                + (node.path("leader_eligible").asBoolean() ? "" : " (ineligible)") + " at "
+                + node.path("address").asText()
                 + (" " + String.join(",", Formats.capabilities(node))).stripTrailing()
-                + (node.hasNonNull("waiting") ? ": " + Formats.progress(node) : "");
+                + Formats.quotation(node, ", and reports ");
     }
 
     private static String leaderText(ClusterView view) {

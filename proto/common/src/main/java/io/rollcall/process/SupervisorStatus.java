@@ -3,7 +3,6 @@ package io.rollcall.process;
 import io.rollcall.text.Printable;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * What {@code rollcall run} publishes in a member's metadata, for the other members and for operators. A value that
@@ -15,15 +14,23 @@ import java.util.Optional;
  * @param role the role in which the running server was started
  * @param offer the stopped server's part in a recovery
  * @param waitingFor completes the sentence "The server is stopped, and the node is waiting for"
+ * @param check why the check of the running server keeps failing
  */
 public record SupervisorStatus(
-        String cluster, String serverCluster, String members, String role, String offer, String waitingFor) {
+        String cluster,
+        String serverCluster,
+        String members,
+        String role,
+        String offer,
+        String waitingFor,
+        String check) {
     /** The start of all metadata keys of the status. */
     public static final String PREFIX = "rollcall.";
 
     public static final String ROLE_KEY = PREFIX + "role";
 
-    private static final int MAX_WAIT_CHARS = 200;
+    /** The file name of the supervised command, such as {@code etcd}. Programs without a volume publish it too. */
+    public static final String PROGRAM_KEY = PREFIX + "program";
 
     public static SupervisorStatus of(Map<String, String> metadata) {
         return new SupervisorStatus(
@@ -32,14 +39,13 @@ public record SupervisorStatus(
                 metadata.getOrDefault(PREFIX + "members", ""),
                 metadata.getOrDefault(ROLE_KEY, ""),
                 metadata.getOrDefault(PREFIX + "offer", ""),
-                metadata.getOrDefault(PREFIX + "waiting-for", ""));
+                metadata.getOrDefault(PREFIX + "waiting-for", ""),
+                metadata.getOrDefault(PREFIX + "check", ""));
     }
 
-    /** Returns a bounded phrase that starts with "waiting for", or empty if the node states no reason. */
-    public Optional<String> describeWait() {
-        return waitingFor.isEmpty()
-                ? Optional.empty()
-                : Optional.of("waiting for " + Printable.line(waitingFor, MAX_WAIT_CHARS));
+    /** Returns the node's own, bounded explanation of why it is not ready, or an empty string. */
+    public String message() {
+        return Printable.line(waitingFor.isEmpty() ? check : "waiting for " + waitingFor, Printable.MAX_MESSAGE_LENGTH);
     }
 
     /** Returns a copy of the metadata that also holds this status. */
@@ -51,6 +57,7 @@ public record SupervisorStatus(
         all.put(ROLE_KEY, role);
         all.put(PREFIX + "offer", offer);
         all.put(PREFIX + "waiting-for", waitingFor);
+        all.put(PREFIX + "check", check);
         all.values().removeIf(String::isEmpty);
         all.putAll(metadata);
         return all;

@@ -1,6 +1,7 @@
 package io.rollcall.text;
 
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 
 /**
  * Replaces each character that could mislead a terminal, a log parser or a reader with a question mark. These are the
@@ -8,7 +9,17 @@ import java.util.function.IntPredicate;
  * bidirectional overrides, and code points that are not characters.
  */
 public final class Printable {
+    /** The maximum length of a node's message, in code points. */
+    public static final int MAX_MESSAGE_LENGTH = 200;
+
+    private static final Pattern QUOTATION_MARKS = Pattern.compile("['\"`\\p{Pi}\\p{Pf}„″‶ʺ˝ˮ〃〝〞〟＂❝❞]+");
+
     private Printable() {}
+
+    /** Returns a node's text in quotation marks. The text is truncated, and cannot end the quotation early. */
+    public static String quotation(String text) {
+        return '"' + QUOTATION_MARKS.matcher(line(text, MAX_MESSAGE_LENGTH)).replaceAll("'") + '"';
+    }
 
     /** Returns the text as one printable line. */
     public static String line(String text) {

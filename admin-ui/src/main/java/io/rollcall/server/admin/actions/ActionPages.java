@@ -38,7 +38,7 @@ public record ActionPages(ActionPage page) {
     }
 
     private static ActionForm resetForm(NamespaceSummary namespace) {
-        int live = namespace.active() + namespace.suspected();
+        int live = namespace.cluster().state().liveCount();
         return new ActionForm(
                         "Reset the cluster of " + namespace.name() + "?",
                         Consequences.ofReset(namespace.epoch(), live),

@@ -23,6 +23,9 @@ final class NodeActionPreview {
             "The machine of %s can still rejoin the cluster if it starts while the gateway is unreachable. To retire a"
                     + " member, also disable its service, and delete it from the cluster's own membership, as with 'etcdctl member remove'.";
 
+    private static final String RETIRES =
+            "This retires %s, so the cluster's health no longer counts it. The cluster's own quorum still may.";
+
     private final NodeAction action;
     private final NamespaceSummary namespace;
     private final List<NodeRow> rows;
@@ -74,6 +77,7 @@ final class NodeActionPreview {
     }
 
     private void describeRevocation(List<String> usableTokens) {
+        describe(this::mayHaveDisk, RETIRES);
         consequences.add("Open connections to all gateways are closed within five seconds.");
         describe(this::mayHaveDisk, MAY_RETURN_AFTER_REVOCATION);
         consequences.add(
@@ -86,6 +90,7 @@ final class NodeActionPreview {
     }
 
     private void describeRemoval(List<String> usableTokens) {
+        describe(row -> mayHaveDisk(row) && !row.isRevoked(), RETIRES);
         describe(
                 row -> mayHaveDisk(row) && !row.isRevoked(),
                 "The members of this cluster keep persistent data. If the machine of %s returns, it can rejoin the cluster with"
@@ -110,9 +115,7 @@ final class NodeActionPreview {
         return namespace.hasDisks()
                 && row.identity().nodeId().isPresent()
                 && !row.hasEnrollment(it -> it.identity().ephemeral())
-                && row.registration()
-                        .map(node -> node.readiness().leaderEligible())
-                        .orElse(true);
+                && row.registration().map(node -> node.isLeaderEligible()).orElse(true);
     }
 
     private void describe(Predicate<NodeRow> applies, String sentence) {

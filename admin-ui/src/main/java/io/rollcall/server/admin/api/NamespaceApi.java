@@ -20,6 +20,7 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import java.time.Clock;
 import java.time.Duration;
@@ -84,7 +85,7 @@ public record NamespaceApi(Clock clock) {
                 .toList();
         List<Unserved> unserved =
                 facade.enrollment().unserved().stream().map(Unserved::of).toList();
-        ctx.json(new Namespaces(served, unserved));
+        ctx.json(new Namespaces(served, unserved, facade.gateway().issues()));
     }
 
     private void show(Context ctx) {
@@ -188,7 +189,7 @@ public record NamespaceApi(Clock clock) {
         return duration.toMillis() / 1_000.0;
     }
 
-    record Namespaces(List<JsonObject> namespaces, List<Unserved> unserved) {}
+    record Namespaces(List<JsonObject> namespaces, List<Unserved> unserved, List<Issue> gatewayIssues) {}
 
     record Unserved(String name, String cause, int nodes) {
         static Unserved of(NamespaceDeleter.Unserved stored) {

@@ -13,6 +13,7 @@ import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IssuanceRules;
@@ -55,15 +56,19 @@ final class NamespaceJson {
     }
 
     private static JsonObject withCluster(JsonObject json, NamespaceSummary namespace) {
-        Counts nodes = new Counts(namespace.nodes(), namespace.active(), namespace.suspected(), namespace.failed());
-        return json.put("revision", namespace.revision())
+        ClusterHealth cluster = namespace.cluster();
+        return json.put("health", cluster.health().label())
+                .put("since", cluster.since())
+                .put("expected", cluster.expected())
+                .put("software", cluster.software())
+                .put("revision", namespace.revision())
                 .put("epoch", namespace.epoch())
                 .put("bootstrap", Parameters.enumValue(namespace.bootstrap()))
                 .put("bootstrap_policy", namespace.bootstrapPolicy())
                 .put("term", namespace.term())
                 .put("leader", namespace.leader().map(node -> new Leader(node.nodeId(), node.host(), node.port())))
                 .put("conflict", namespace.conflict())
-                .put("nodes", nodes)
+                .put("nodes", cluster.counts())
                 .put("issues", namespace.issues());
     }
 
@@ -128,9 +133,8 @@ final class NamespaceJson {
                         history.leaders().stream().map(NamespaceJson::leader).toList())
                 .put("heartbeats", history.heartbeats().stream().toArray())
                 .put("heartbeat_age", seconds(history.heartbeatAgeMillis()))
-                .put("active", history.active().stream().toArray())
-                .put("suspected", history.suspected().stream().toArray())
-                .put("failed", history.failed().stream().toArray())
+                .put("ready", history.ready().stream().toArray())
+                .put("not_ready", history.notReady().stream().toArray())
                 .put("joined", history.joined().stream().toArray())
                 .put("left", history.left().stream().toArray());
     }
@@ -151,6 +155,4 @@ final class NamespaceJson {
     }
 
     record Leader(int nodeId, String host, int port) {}
-
-    record Counts(int total, int active, int suspected, int failed) {}
 }

@@ -10,17 +10,16 @@ import io.rollcall.server.admin.actions.NodeAction;
 import io.rollcall.server.admin.actions.NodeActions;
 import io.rollcall.server.admin.connect.JoinStep;
 import io.rollcall.server.admin.nodes.NodePage;
-import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.IdentityRow;
-import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
@@ -69,7 +68,11 @@ public record NodeApi(NodeActions actions) {
         json.put("identity", row.identity().toString());
         json.put("name", row.name());
         row.identity().nodeId().ifPresent(id -> json.put("node_id", id));
-        json.put("status", row.status());
+        json.put("state", row.state());
+        json.put("reason", row.health().map(node -> node.reason().code()).orElse(""));
+        json.put("message", row.health().map(NodeHealth::message).orElse(""));
+        json.put("since", row.notReady().map(NodeHealth::since));
+        row.health().ifPresent(node -> json.put("address", node.address()));
         row.registration().ifPresent(node -> addRegistration(json, node));
         json.put("enrollment", row.enrollment().map(NodeApi::enrollment));
         json.put("certificate_expires_at", row.certificateExpiry());
@@ -81,7 +84,6 @@ public record NodeApi(NodeActions actions) {
         json.put("host", node.details().host());
         json.put("port", node.details().port());
         json.put("capabilities", node.details().capabilities());
-        json.put("status", node.state().wireName());
         json.put("last_seen", rounded(node.lastSeen()));
         json.put("joined_at", rounded(node.entry().joinedAt()));
         json.put("epoch", node.entry().epoch());
@@ -91,10 +93,7 @@ public record NodeApi(NodeActions actions) {
         json.put("bootstrap_node", node.bootstrapNode());
         json.put("leader_claim", node.claim());
         json.put("likely_cause", node.likelyCause().map(LikelyCause::code));
-        json.put("ready", node.readiness().ready());
-        json.put("joining", node.readiness().joining());
-        json.put("leader_eligible", node.readiness().leaderEligible());
-        json.put("waiting", node.readiness().waiting().map(NodeApi::waiting));
+        json.put("leader_eligible", node.isLeaderEligible());
     }
 
     /** Clients of the node port round times to milliseconds too. */
@@ -104,7 +103,6 @@ public record NodeApi(NodeActions actions) {
 
     private static void addDetails(JsonObject json, NodeReport report) {
         addRegistration(json, report.node());
-        json.put("status_since", report.node().entry().statusSince());
         json.put("heartbeat_age", report.node().heartbeatAge().toMillis() / 1_000.0);
         json.put("revision", report.node().entry().revision());
         json.put("incarnation", report.incarnationText()); // JavaScript numbers cannot hold 64-bit integers.
@@ -128,13 +126,6 @@ public record NodeApi(NodeActions actions) {
                 .put("ca_generation", identity.authority())
                 .put("outdated", row.isOutdated())
                 .put("revocation", identity.revocation());
-    }
-
-    private static JsonObject waiting(NodeReadiness.Wait wait) {
-        return new JsonObject()
-                .put("reason", Parameters.enumValue(wait.reason()))
-                .put("summary", wait.label())
-                .put("advice", wait.advice());
     }
 
     private static JsonObject connection(ConnectionInfo connection) {

@@ -34,7 +34,7 @@ final class TargetLabels {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put(PREFIX + "namespace", namespace);
         labels.put(PREFIX + "node_id", Integer.toString(node.id()));
-        labels.put(PREFIX + "status", Parameters.enumValue(node.state()));
+        labels.put(PREFIX + "status", Parameters.enumValue(node.status()));
         labels.put(PREFIX + "leader", Boolean.toString(node.leader()));
         for (String capability : node.details().capabilities()) {
             labels.put(PREFIX + "capability_" + sanitize(capability), "true");

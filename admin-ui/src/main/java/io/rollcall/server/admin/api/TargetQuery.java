@@ -66,7 +66,7 @@ record TargetQuery(Set<String> capabilities, String portName, int port) {
 
     /** Returns the port at which to scrape the node, or empty if the node is not ready or does not match. */
     OptionalInt portOf(NodeView node) {
-        if (!node.readiness().ready() || !node.details().capabilities().containsAll(capabilities)) {
+        if (!node.isOffered() || !node.details().capabilities().containsAll(capabilities)) {
             return OptionalInt.empty();
         }
         if (!portName.isEmpty()) {

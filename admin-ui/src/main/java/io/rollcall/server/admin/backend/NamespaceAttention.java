@@ -3,124 +3,133 @@ package io.rollcall.server.admin.backend;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.net.Host;
-import io.rollcall.server.access.auth.LastRefusal;
-import io.rollcall.server.admin.backend.AttentionRules.Refused;
-import io.rollcall.server.admin.backend.events.Remedies;
-import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
-import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
-import io.rollcall.server.registry.liveness.MassFailure;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.ClusterIssues;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.health.Severity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.Set;
 
 /**
- * Caches the issues that {@link AttentionRules} finds in each snapshot of a namespace's state, because finding the
- * issues may require scanning every node. Thread-safe.
+ * Finds a namespace's issues: those of {@link ClusterIssues}, and those that only administrators may see. The result is
+ * cached for each snapshot, because finding it may require scanning every node. Thread-safe.
  */
 public final class NamespaceAttention {
-    /** How long advice is cached if it depends on refusals or connections, which change no state. */
-    private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(10);
 
-    private final Function<NamespaceName, Optional<MassFailure>> massFailure;
+    /** How long advice is cached if it depends on the time, on refusals or on connections, which change no state. */
+    private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(1);
+
+    private static final Duration MAX_LOOPBACK_AGE = Duration.ofSeconds(10);
+
     private final StoreHealth store;
     private final Alarms alarms;
     private final Diagnoses diagnoses;
     private final NodeViews views;
-    /**
-     * The cached result for each namespace state. Keys are weak and compared by identity, so an entry is dropped when
-     * its state is garbage collected.
-     */
-    private final Cache<NamespaceState, CachedResult> cache =
+
+    /** Keys are weak and compared by identity, so an entry is dropped when its key is garbage collected. */
+    private final Cache<ClusterHealth, CachedResult> cache =
             Caffeine.newBuilder().weakKeys().build();
 
-    /**
-     * @param massFailure returns the details of a namespace's mass failure, or empty if there is none. A mass failure
-     *     means that a large fraction of the nodes have stopped sending heartbeats.
-     */
-    public NamespaceAttention(
-            Function<NamespaceName, Optional<MassFailure>> massFailure,
-            StoreHealth store,
-            Alarms alarms,
-            Diagnoses diagnoses) {
-        this.massFailure = massFailure;
+    public NamespaceAttention(StoreHealth store, Alarms alarms, Diagnoses diagnoses) {
         this.store = store;
         this.alarms = alarms;
         this.diagnoses = diagnoses;
         this.views = diagnoses.views();
     }
 
-    /**
-     * The inputs to {@link AttentionRules} other than the namespace state. A cached result is recomputed when these
-     * inputs change.
-     */
+    /** A cached result is recomputed when one of these values changes. */
     private record Inputs(
             BootstrapPolicy policy,
-            Optional<MassFailure> massFailure,
             Optional<StoreHealth.Failure> storeFailure,
-            List<Alarm> alarms) {}
+            List<Alarm> alarms,
+            Set<NodeId> refused) {}
 
-    private record CachedResult(Inputs inputs, List<Issue> attention, Instant expiresAt) {}
+    private record CachedResult(Inputs inputs, List<Issue> issues, Instant expiresAt) {}
 
-    public List<Issue> of(NamespaceName name, NamespaceState state) {
-        Inputs current = new Inputs(
+    /** Returns the issues, most severe first. */
+    public List<Issue> of(NamespaceName name, ClusterHealth cluster) {
+        Inputs inputs = new Inputs(
                 views.policies().apply(name),
-                massFailure.apply(name),
                 store.failure(),
-                alarms.forNamespace(Optional.of(name)));
-        CachedResult cached = cache.getIfPresent(state);
-        boolean hasUnresponsiveNodes =
-                state.failed() + state.suspected() > 0 || current.massFailure().isPresent();
+                alarms.forNamespace(Optional.of(name)),
+                diagnoses.refusals().nodesOf(name));
         Instant now = views.clock().instant();
-        if (cached == null || !cached.inputs().equals(current) || now.isAfter(cached.expiresAt())) {
-            Optional<Issue> stalledJoin = views.readiness(name, state, now).stalledJoin();
-            List<Issue> issues = new ArrayList<>(AttentionRules.of(
-                    state,
-                    stalledJoin,
-                    current.massFailure(),
-                    current.storeFailure(),
-                    current.alarms(),
-                    hasUnresponsiveNodes ? lockouts(name, state) : Map.of()));
-            List<Node> onLoopback = state.liveNodes()
-                    .filter(node -> Host.isLoopback(node.details().host()))
-                    .toList();
-            views.firstRemote(name, onLoopback).map(AttentionRules::ofLoopback).ifPresent(issues::add);
-            issues.replaceAll(issue -> diagnoses.names().addTo(issue, name.value()));
-            Instant expiresAt = hasUnresponsiveNodes || !onLoopback.isEmpty() ? now.plus(MAX_ADVICE_AGE) : Instant.MAX;
-            // The issue of a stalled join states the seconds that are left.
-            cached = new CachedResult(current, issues, stalledJoin.isPresent() ? now.plusSeconds(1) : expiresAt);
-            cache.put(state, cached);
+        CachedResult cached = cache.getIfPresent(cluster);
+        if (cached == null || !cached.inputs().equals(inputs) || now.isAfter(cached.expiresAt())) {
+            cached = find(name, cluster, inputs, now);
+            cache.put(cluster, cached);
         }
-        return cached.attention();
+        return cached.issues();
     }
 
-    /**
-     * Finds the nodes that have a likely cause, or that have sent no heartbeat since the gateway refused their
-     * certificate or token. The result is ordered by node ID.
-     */
-    private Map<Integer, Refused> lockouts(NamespaceName namespace, NamespaceState state) {
-        Map<Integer, Refused> lockouts = new TreeMap<>();
-        for (Node node : state.nodes().values()) {
-            int id = node.id().value();
-            diagnoses
-                    .unresolved(namespace, node.id(), Optional.of(node))
-                    .filter(LastRefusal::isLockout)
-                    .map(refusal -> refusal.cause().name())
-                    .ifPresent(code -> lockouts.put(id, new Refused(id, code, Remedies.of(code), Optional.empty())));
-            views.likelyCause(namespace, node)
-                    .ifPresent(cause -> lockouts.put(
-                            id, new Refused(id, cause.code(), Remedies.of(cause.code()), Optional.of(cause.label()))));
+    private CachedResult find(NamespaceName name, ClusterHealth cluster, Inputs inputs, Instant now) {
+        var rules = new ClusterIssues(
+                name, cluster, inputs.policy(), node -> views.leases().lastSeen(name, node, now), now);
+        RefusedNodes refused = new RefusedNodes(diagnoses, name, cluster, inputs.refused());
+        List<Issue> issues = new ArrayList<>(refused.issues(rules.severity()));
+        issues.addAll(rules.find(refused.ids()));
+        inputs.alarms().forEach(alarm -> issues.add(of(alarm, "")));
+        inputs.storeFailure().map(NamespaceAttention::ofUnwritableStore).ifPresent(issues::add);
+        List<Node> onLoopback = cluster.state()
+                .liveNodes()
+                .filter(node -> Host.isLoopback(node.details().host()))
+                .toList();
+        views.firstRemote(name, onLoopback).map(NamespaceAttention::ofLoopback).ifPresent(issues::add);
+        issues.replaceAll(issue -> diagnoses.names().addTo(issue, name.value()));
+        issues.sort(Comparator.comparing(Issue::severity));
+        if (cluster.ready() < cluster.total() || !inputs.refused().isEmpty()) {
+            return new CachedResult(inputs, issues, now.plus(MAX_ADVICE_AGE));
         }
-        return lockouts;
+        return new CachedResult(inputs, issues, onLoopback.isEmpty() ? Instant.MAX : now.plus(MAX_LOOPBACK_AGE));
+    }
+
+    /** Converts an alarm. The summary starts with {@code prefix}, such as {@code "gateway: "}, which may be empty. */
+    public static Issue of(Alarm alarm, String prefix) {
+        AlarmType type = alarm.subject().type();
+        boolean isWarning =
+                type == AlarmType.EXPIRES_SOON || type == AlarmType.API_TOKENS || type == AlarmType.NODE_CREDENTIALS;
+        return new Issue(
+                isWarning ? Severity.WARNING : Severity.PROBLEM,
+                type.name().toLowerCase(Locale.ROOT),
+                prefix + alarm.problem(),
+                alarm.since(),
+                alarm.consequence(),
+                alarm.remedy());
+    }
+
+    /** Describes a node that advertises a loopback address, although it connects from another machine. */
+    private static Issue ofLoopback(Node node) {
+        return new Issue(
+                Severity.WARNING,
+                "loopback_address",
+                "node " + node.id() + " advertises the loopback address "
+                        + node.details().host(),
+                node.joinedAt(),
+                "the node connects from another machine, and only programs on that machine can reach it",
+                "register each node with an address that the other nodes can reach, for example with 'rollcall register --address HOST:PORT'");
+    }
+
+    private static Issue ofUnwritableStore(StoreHealth.Failure failure) {
+        return new Issue(
+                Severity.PROBLEM,
+                "store_unwritable",
+                "changes cannot be stored",
+                failure.since(),
+                "registrations, removals and leader reports are refused; reads and heartbeats continue, and no leases expire in the meantime",
+                failure.reason());
     }
 }

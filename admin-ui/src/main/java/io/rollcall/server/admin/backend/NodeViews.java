@@ -5,7 +5,6 @@ import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.access.expiry.NodeCredentialMonitor;
 import io.rollcall.server.admin.view.ClaimView;
-import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.config.LeaseSettings;
@@ -41,18 +40,7 @@ public record NodeViews(
         Function<NamespaceName, BootstrapPolicy> policies,
         Clock clock) {
 
-    /** Returns a function that describes the nodes of one snapshot, and scans that snapshot at most once. */
-    public Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
-        ReadinessRules rules = readiness(namespace, state, clock.instant());
-        return node -> of(namespace, state, node, rules.of(node));
-    }
-
-    ReadinessRules readiness(NamespaceName namespace, NamespaceState state, Instant now) {
-        return new ReadinessRules(
-                namespace, state, policies.apply(namespace), node -> leases.lastSeen(namespace, node, now), now);
-    }
-
-    private NodeView of(NamespaceName namespace, NamespaceState state, Node node, NodeReadiness readiness) {
+    public NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
         Instant now = clock.instant();
         Instant lastSeen = leases.lastSeen(namespace, node, now);
         Session bootstrapNode = state.bootstrap().bootstrapNode();
@@ -64,16 +52,16 @@ public record NodeViews(
                 Duration.between(lastSeen, now),
                 claims.of(namespace, node.session()).map(claim -> view(claim, state)),
                 likelyCause(namespace, node),
-                readiness);
+                node.isLive() && state.isReady(node));
     }
 
-    Optional<LikelyCause> likelyCause(NamespaceName namespace, Node node) {
+    private Optional<LikelyCause> likelyCause(NamespaceName namespace, Node node) {
         return node.status() == NodeStatus.ACTIVE ? Optional.empty() : credentials.likelyCause(namespace, node.id());
     }
 
     public NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {
         return new NodeReport(
-                in(namespace, state).apply(node),
+                of(namespace, state, node),
                 state.revision(),
                 node.timing().heartbeatInterval(),
                 node.timing().nodeTimeout(),

@@ -116,7 +116,9 @@ public record RegistryActions(
                 // A forgotten id is free, so a new node may already have it.
                 yield hasNoEnrolledKey.test(new Caller.NodeCaller(namespace.name(), node))
                         ? namespace
-                                .submit(identity, new RemoveNode(node, 0, true, true, clock.instant()))
+                                .submit(
+                                        identity,
+                                        new RemoveNode(node, 0, RemoveNode.Kind.REVOCATION, "", clock.instant()))
                                 .thenApply(done -> outcome(""))
                         : CompletableFuture.completedFuture(outcome(""));
             }

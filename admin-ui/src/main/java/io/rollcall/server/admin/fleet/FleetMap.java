@@ -5,10 +5,13 @@ import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.admin.view.NodeCells.Cell;
 import io.rollcall.server.admin.viewer.OverviewFacade;
-import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.health.ClusterHealth;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The data from which {@code fleet.js} draws the fleet map, a grid with one cell per node. The data is sent as JSON.
@@ -16,11 +19,11 @@ import java.util.Map;
  *
  * <pre>
  *   {"nodesPerCell": 1, "hasIds": true, "cells": 8, "more": 0, "groups": [
- *       {"name": "vision-train", "nodes": 6, "cells": "+11a4sf"}, {"name": "orders-raft", "nodes": 2, "cells": "Aa"}]}
+ *       {"name": "train", "cells": "+11r4sf", …}, {"name": "orders", "cells": "Rr", …}]}
  *
- *   a, s, f   a cell whose state is active, suspected or failed
- *   A, S, F   the same, for the cell that contains the leader
- *   a4        four active cells in a row
+ *   r, j, …   a cell, by the first letter of its state: ready, joining, unready, suspected, failed or offline
+ *   R, S      the same, for the cell that contains the leader
+ *   r4        four ready cells in a row
  *   +11       the next 11 node ids are unused; ids start at 0
  * </pre>
  *
@@ -31,14 +34,16 @@ import java.util.Map;
 public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, List<Group> groups) {
     static final int MAX_GROUPS = 60;
     static final int MAX_CELLS = 12_000;
+    private static final int MAX_NAMES = 16;
     private static final int MAX_CHARACTERS = 12_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
      * One namespace's section of the map. {@code cells} holds its node states in the run-length encoding described
-     * above.
+     * above, and {@code names} the machines' names. A large cluster has them only for a few nodes that are not ready.
      */
-    public record Group(String name, int nodes, String cells) {}
+    public record Group(
+            String name, String health, int ready, int expected, String cells, Map<Integer, String> names) {}
 
     /**
      * Builds the map for the given namespaces, which must already be sorted in display order.
@@ -52,26 +57,36 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
         Map<NamespaceSummary, NodeCells> cells = new LinkedHashMap<>();
         shown.forEach(
                 namespace -> facade.cells(namespace.name(), perCell).ifPresent(found -> cells.put(namespace, found)));
-        boolean hasIds = perCell == 1 && length(encode(cells, true)) <= MAX_CHARACTERS;
+        boolean hasIds = perCell == 1 && length(encode(cells, true, facade)) <= MAX_CHARACTERS;
         return new FleetMap(
                 perCell,
                 hasIds,
                 cells.values().stream().mapToInt(NodeCells::size).sum(),
                 withNodes.size() - cells.size(),
-                encode(cells, hasIds));
+                encode(cells, hasIds, facade));
     }
 
     private static int length(List<Group> groups) {
         return groups.stream().mapToInt(group -> group.cells().length()).sum();
     }
 
-    private static List<Group> encode(Map<NamespaceSummary, NodeCells> cells, boolean withIds) {
-        return cells.entrySet().stream()
-                .map(entry -> new Group(
-                        entry.getKey().name(),
-                        entry.getKey().nodes(),
-                        encode(entry.getValue().cells(), withIds)))
-                .toList();
+    private static List<Group> encode(Map<NamespaceSummary, NodeCells> cells, boolean withIds, OverviewFacade facade) {
+        List<Group> groups = new ArrayList<>();
+        cells.forEach((namespace, nodes) -> {
+            ClusterHealth cluster = namespace.cluster();
+            Map<Integer, String> names = new TreeMap<>();
+            (cluster.total() <= MAX_NAMES ? cluster.nodes() : cluster.notReady().limit(MAX_NAMES))
+                    .forEach(node -> facade.machineName(namespace.name(), node.id(), Instant.MAX)
+                            .ifPresent(name -> names.put(node.id(), name)));
+            groups.add(new Group(
+                    namespace.name(),
+                    cluster.health().label(),
+                    cluster.ready(),
+                    cluster.expected(),
+                    encode(nodes.cells(), withIds),
+                    names));
+        });
+        return groups;
     }
 
     private static String encode(List<Cell> cells, boolean withIds) {
@@ -100,16 +115,8 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
     }
 
     private static char letter(Cell cell) {
-        char letter = letter(cell.state());
+        char letter = cell.state().label().charAt(0);
         return cell.hasLeader() ? Character.toUpperCase(letter) : letter;
-    }
-
-    private static char letter(NodeStatus state) {
-        return switch (state) {
-            case ACTIVE -> 'a';
-            case SUSPECTED -> 's';
-            case FAILED -> 'f';
-        };
     }
 
     public String json() {

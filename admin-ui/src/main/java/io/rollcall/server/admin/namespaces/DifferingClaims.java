@@ -25,7 +25,7 @@ public record DifferingClaims(List<Row> rows, int more) {
 
     static DifferingClaims of(List<NodeView> nodes) {
         List<Row> all = nodes.stream()
-                .filter(node -> node.state() != NodeStatus.FAILED)
+                .filter(node -> node.status() != NodeStatus.FAILED)
                 .flatMap(node -> node.claim().stream()
                         .filter(claim -> !claim.matchesRegistry() && !claim.superseded())
                         .map(claim -> new Row(node.id(), claim)))

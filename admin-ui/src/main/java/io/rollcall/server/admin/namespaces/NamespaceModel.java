@@ -57,16 +57,14 @@ public record NamespaceModel(
                 isManaged ? Role.ADMINISTRATOR : Role.OPERATOR, summary().name());
     }
 
-    /** Returns the number of registered nodes. */
+    /** Returns the number of listed nodes and missing members. */
     public int total() {
         return summary().nodes();
     }
 
     /** Returns a diagram that draws the nodes in a circle, or empty if there are too many nodes to fit. */
     public Optional<RingDiagram> ring() {
-        return RingDiagram.fits(detail.nodes())
-                ? Optional.of(RingDiagram.of(detail.nodes(), RingPositions.of(detail.nodes())))
-                : Optional.empty();
+        return RingDiagram.fits(summary().cluster()) ? Optional.of(RingDiagram.of(nodes.all())) : Optional.empty();
     }
 
     /** Returns the nodes whose latest report disagrees with the leader or term that the gateway has recorded. */
@@ -81,15 +79,16 @@ public record NamespaceModel(
     public long missedHeartbeats(NodeView node) {
         long interval = detail.heartbeatInterval().toMillis();
         long overdue = node.heartbeatAge().toMillis() - interval / 2;
-        return interval <= 0 || overdue < 0 || node.state() == NodeStatus.FAILED ? 0 : overdue / interval;
+        return interval <= 0 || overdue < 0 || node.status() == NodeStatus.FAILED ? 0 : overdue / interval;
     }
 
-    /** Returns the number of nodes that hold a lease but are not ready. */
-    public long notReady() {
-        return detail.nodes().stream()
-                .filter(node ->
-                        node.state() != NodeStatus.FAILED && !node.readiness().ready())
-                .count();
+    /** Returns the leader as a text such as "node 3 (db-3)". */
+    public String leaderLabel() {
+        return nodes.all().stream()
+                .filter(row -> row.registration().filter(NodeView::leader).isPresent())
+                .map(row -> row.label().replaceFirst("/", " "))
+                .findFirst()
+                .orElse("");
     }
 
     public long nearlyFullQuotas() {

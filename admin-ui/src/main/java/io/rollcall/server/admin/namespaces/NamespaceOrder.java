@@ -9,13 +9,10 @@ import java.util.Comparator;
 /** The sort orders of the namespace list. Ties are broken by name. */
 @SuppressWarnings("ImmutableEnumChecker") // The comparators are stateless.
 public enum NamespaceOrder {
-    /**
-     * Sorts namespaces by their worst issue: those with a "problem" first, then those with a "warning", then those
-     * without issues. Namespaces whose worst issue has the same severity are sorted by node count, descending.
-     */
+    /** Namespaces with an issue first, by its severity; then by the cluster's health. */
     SEVERITY(Comparator.comparing(
                     (NamespaceSummary namespace) -> namespace.worstSeverity().orElse(null), nullsLast(naturalOrder()))
-            .thenComparing(namespace -> namespace.worstSeverity().isPresent() ? -namespace.nodes() : 0)),
+            .thenComparing(NamespaceSummary::health)),
     NAME(Comparator.comparing(NamespaceSummary::name)),
     /** By node count, descending. */
     NODES(Comparator.comparing(NamespaceSummary::nodes).reversed());

@@ -47,7 +47,8 @@ public record NamespacePage(Pages pages, Clock clock) {
                 facade.reports().quotas(name),
                 facade.reports()
                         .events(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKind(EventKind.CHANGE)),
-                FleetMap.of(RingDiagram.fits(detail.nodes()) ? List.of() : List.of(detail.summary()), overview),
+                FleetMap.of(
+                        RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), overview),
                 overview.history(name)
                         .map(hour ->
                                 HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.admin.view.NodeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +20,7 @@ public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, Stri
 
     public static NodeExcerpt of(NodeView node) {
         List<Map.Entry<String, String>> sorted = node.details().metadata().entrySet().stream()
-                // Of a supervisor's status, only the role is of interest here.
-                .filter(entry -> !entry.getKey().startsWith(SupervisorStatus.PREFIX)
-                        || entry.getKey().equals(SupervisorStatus.ROLE_KEY))
+                .filter(entry -> !node.details().isInternal(entry.getKey()))
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> Map.entry(shorten(entry.getKey()), shorten(entry.getValue())))
                 .toList();

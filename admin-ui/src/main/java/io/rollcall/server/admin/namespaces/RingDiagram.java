@@ -1,6 +1,9 @@
 package io.rollcall.server.admin.namespaces;
 
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.NodeHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +31,7 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
     private static final double LABEL_DISTANCE = 12;
 
     /** A node's marker on the ring. Its id label is centered at {@code labelX} and {@code labelY}. */
-    public record Mark(NodeView node, String x, String y, String labelX, String labelY) {
+    public record Mark(NodeRow node, boolean isLeader, String x, String y, String labelX, String labelY) {
 
         /**
          * Returns the CSS class of the line from this node to the leader. The class depends on the node's last leader
@@ -42,7 +45,8 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
          * </ul>
          */
         public String lineClass() {
-            return node.claim()
+            return node.registration()
+                    .flatMap(NodeView::claim)
                     .filter(claim -> !claim.superseded())
                     .map(claim ->
                             claim.matchesRegistry() ? "agrees" : claim.refusal().isEmpty() ? "differs" : "refused")
@@ -54,9 +58,11 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
     public List<Mark> followers() {
         return marks.stream()
                 .filter(mark -> leader.isPresent()
-                        && !mark.node().leader()
-                        && mark.node().readiness().ready()
-                        && mark.node().readiness().leaderEligible())
+                        && !mark.isLeader()
+                        && mark.node()
+                                .registration()
+                                .filter(node -> node.isOffered() && node.isLeaderEligible())
+                                .isPresent())
                 .toList();
     }
 
@@ -66,30 +72,37 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
     }
 
     /** Returns whether the nodes fit on the ring. */
-    static boolean fits(List<NodeView> nodes) {
-        return RingPositions.of(nodes).count() <= MAX_POSITIONS;
+    static boolean fits(ClusterHealth cluster) {
+        return cluster.total() <= MAX_POSITIONS
+                && RingPositions.of(cluster.nodes().map(NodeHealth::id).toList())
+                                .count()
+                        <= MAX_POSITIONS;
     }
 
-    /** Creates the diagram by placing each node at its position on the ring. {@code nodes} must be sorted by id. */
-    static RingDiagram of(List<NodeView> nodes, RingPositions positions) {
+    /** Creates the diagram by placing each node at its position on the ring. {@code rows} must be sorted by id. */
+    static RingDiagram of(List<NodeRow> rows) {
+        List<NodeRow> nodes =
+                rows.stream().filter(row -> row.health().isPresent()).toList();
+        List<Integer> ids =
+                nodes.stream().map(row -> row.health().orElseThrow().id()).toList();
+        RingPositions positions = RingPositions.of(ids);
         double radius = Math.min(MAX_MARK_RADIUS, Math.PI * RING_RADIUS / Math.max(1, positions.count()) * 0.72);
         List<Mark> marks = new ArrayList<>();
         for (int index = 0; index < nodes.size(); index++) {
-            NodeView node = nodes.get(index);
-            double angle = 2 * Math.PI * positions.of(node, index) / positions.count() - Math.PI / 2;
-            double labelRadius = RING_RADIUS + radius * (node.leader() ? LEADER_SCALE : 1) + LABEL_DISTANCE;
+            NodeRow node = nodes.get(index);
+            boolean isLeader = node.registration().filter(NodeView::leader).isPresent();
+            double angle = 2 * Math.PI * positions.of(ids.get(index), index) / positions.count() - Math.PI / 2;
+            double labelRadius = RING_RADIUS + radius * (isLeader ? LEADER_SCALE : 1) + LABEL_DISTANCE;
             marks.add(new Mark(
                     node,
+                    isLeader,
                     number(RING_RADIUS * Math.cos(angle)),
                     number(RING_RADIUS * Math.sin(angle)),
                     number(labelRadius * Math.cos(angle)),
                     number(labelRadius * Math.sin(angle))));
         }
         return new RingDiagram(
-                marks,
-                marks.stream().filter(mark -> mark.node().leader()).findFirst(),
-                radius,
-                positions.count() <= MAX_LABELS);
+                marks, marks.stream().filter(Mark::isLeader).findFirst(), radius, positions.count() <= MAX_LABELS);
     }
 
     /** Formats a length or coordinate with one decimal, for use in an SVG attribute. */

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.view.NodeView;
 import java.util.List;
 
 /**
@@ -27,15 +26,15 @@ record RingPositions(int base, int count) {
 
     private static final int SPARSE = -1;
 
-    /** Assigns a position on the ring to each node. {@code nodes} must be sorted by id. */
-    static RingPositions of(List<NodeView> nodes) {
-        if (nodes.isEmpty()) {
+    /** Assigns a position on the ring to each node. {@code ids} must be sorted. */
+    static RingPositions of(List<Integer> ids) {
+        if (ids.isEmpty()) {
             return new RingPositions(0, 0);
         }
-        int first = nodes.get(0).id();
-        long range = (long) nodes.get(nodes.size() - 1).id() - first + 1;
-        if (range > 2L * nodes.size() + STEP) {
-            return new RingPositions(SPARSE, nodes.size());
+        int first = ids.get(0);
+        long range = (long) ids.get(ids.size() - 1) - first + 1;
+        if (range > 2L * ids.size() + STEP) {
+            return new RingPositions(SPARSE, ids.size());
         }
         if (range <= MAX_UNPADDED_RANGE) {
             return new RingPositions(first, (int) range);
@@ -45,7 +44,7 @@ record RingPositions(int base, int count) {
     }
 
     /** Returns a node's position on the ring. {@code index} is the node's index in the list of nodes sorted by id. */
-    int of(NodeView node, int index) {
-        return base == SPARSE ? index : node.id() - base;
+    int of(int id, int index) {
+        return base == SPARSE ? index : id - base;
     }
 }

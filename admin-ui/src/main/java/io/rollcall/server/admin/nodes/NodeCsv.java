@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.nodes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import java.util.ArrayList;
@@ -30,9 +29,9 @@ public final class NodeCsv {
     private static final Pattern EMBEDDED_FORMULA =
             Pattern.compile("([,;\\t\\v][\\p{Zs}\"]*+)([-=+@\\uFF0D\\uFF1D\\uFF0B\\uFF20])");
 
-    private static final String HEADER = "node_id,status,leader,bootstrap_node,host,port,capabilities,metadata,"
-            + "last_seen,joined_at,revision,ready,leader_eligible,waiting,identity,name,credentials\r\n";
-    private static final List<String> NO_REGISTRATION = Collections.nCopies(12, "");
+    private static final String HEADER = "node_id,state,leader,bootstrap_node,host,port,capabilities,metadata,"
+            + "last_seen,joined_at,revision,leader_eligible,reason,identity,name,credentials\r\n";
+    private static final List<String> NO_REGISTRATION = Collections.nCopies(10, "");
 
     private NodeCsv() {}
 
@@ -44,8 +43,9 @@ public final class NodeCsv {
     private static String line(NodeRow row) {
         List<String> cells = new ArrayList<>();
         cells.add(row.identity().nodeId().isPresent() ? row.identity().name() : "");
-        cells.add(row.status());
+        cells.add(row.state());
         cells.addAll(row.registration().map(NodeCsv::cells).orElse(NO_REGISTRATION));
+        cells.add(row.health().map(node -> node.reason().code()).orElse(""));
         cells.add(row.identity().toString());
         cells.add(row.name().orElse(""));
         cells.add(row.enrollment().map(it -> it.state().label()).orElse(""));
@@ -63,12 +63,7 @@ public final class NodeCsv {
                 node.lastSeen().toString(),
                 node.entry().joinedAt().toString(),
                 Long.toString(node.entry().revision()),
-                Boolean.toString(node.readiness().ready()),
-                Boolean.toString(node.readiness().leaderEligible()),
-                node.readiness()
-                        .waiting()
-                        .map(wait -> Parameters.enumValue(wait.reason()))
-                        .orElse(""));
+                Boolean.toString(node.isLeaderEligible()));
     }
 
     private static String cell(String text) {

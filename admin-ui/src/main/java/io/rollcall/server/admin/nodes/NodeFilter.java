@@ -5,6 +5,7 @@ import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +25,9 @@ public record NodeFilter(Optional<State> state, String capability, String text) 
 
     /** A state of a node or of its credentials. URLs use the constant's name in lower case. */
     public enum State {
-        ACTIVE,
+        READY,
+        JOINING,
+        UNREADY,
         SUSPECTED,
         FAILED,
         OFFLINE,
@@ -38,12 +41,13 @@ public record NodeFilter(Optional<State> state, String capability, String text) 
         }
 
         public boolean needsEnrollment() {
-            return compareTo(OFFLINE) >= 0;
+            return compareTo(OFFLINE) > 0;
         }
 
         public boolean includes(NodeRow row) {
             return switch (this) {
-                case ACTIVE, SUSPECTED, FAILED, OFFLINE -> row.status().equalsIgnoreCase(name());
+                case READY, JOINING, UNREADY, SUSPECTED, FAILED, OFFLINE ->
+                    row.state().equalsIgnoreCase(name());
                 case EPHEMERAL -> row.hasEnrollment(it -> it.identity().ephemeral());
                 case OUTDATED -> row.hasEnrollment(IdentityRow::isOutdated);
                 case EXPIRED -> row.hasEnrollment(it -> it.state() == EnrolledIdentity.State.EXPIRED);
@@ -76,12 +80,15 @@ public record NodeFilter(Optional<State> state, String capability, String text) 
         return row.identity().name().startsWith(text)
                 || row.identity().toString().equals(text)
                 || row.name().filter(this::containsText).isPresent()
+                || row.health()
+                        .map(NodeHealth::address)
+                        .filter(this::containsText)
+                        .isPresent()
                 || row.hasEnrollment(it -> text.equals(it.identity().joinToken()));
     }
 
     private boolean hasText(NodeDetails details) {
-        return containsText(details.address())
-                || details.capabilities().stream().anyMatch(this::containsText)
+        return details.capabilities().stream().anyMatch(this::containsText)
                 || details.metadata().entrySet().stream().anyMatch(this::containsText);
     }
 

@@ -8,13 +8,15 @@ import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.IdentityRow;
-import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +39,7 @@ import java.util.TreeMap;
  */
 public record NodeModel(
         String namespace,
+        NamespaceSummary cluster,
         int id,
         Optional<NodeReport> report,
         boolean isManaged,
@@ -72,6 +75,15 @@ public record NodeModel(
 
     /** Returns a short explanation of the node's state and of what happens next. */
     public String stateExplanation() {
+        if (row.filter(it -> !it.holdsLease())
+                .flatMap(NodeRow::health)
+                .filter(it -> it.reason() == NodeHealth.Reason.SERVER_FAILED)
+                .isPresent()) {
+            return "This node reported that its server failed. Other nodes no longer see it.";
+        }
+        if (report.isEmpty() && row.flatMap(NodeRow::health).isPresent()) {
+            return "This member has a disk, so its cluster waits for it until it returns, or you revoke or remove it.";
+        }
         if (report.isEmpty()) {
             return "This node is not registered. It has not started yet, has stopped, or was evicted.";
         }
@@ -81,21 +93,20 @@ public record NodeModel(
         String timeout = Formats.duration(details.nodeTimeout());
         if (!node.hasHeartbeatSince(gateway.startedAt())) {
             return "No heartbeat since the gateway started " + Formats.ago(gateway.startedAt(), now)
-                    + (node.state() == NodeStatus.FAILED
+                    + (node.status() == NodeStatus.FAILED
                             ? ". The node had already failed when the gateway started."
                             : ". The node's lease will expire if no heartbeat arrives within " + timeout
                                     + " of gateway startup.");
         }
-        return switch (node.state()) {
+        return switch (node.status()) {
             case ACTIVE ->
                 "Last heartbeat " + heartbeatAge + " ago. The lease will expire if the node sends no heartbeat for "
                         + timeout + ".";
             case SUSPECTED ->
                 "No heartbeat for " + heartbeatAge + ". The node's lease will expire " + timeout
-                        + " after its last heartbeat. If a heartbeat arrives first, the node becomes active again.";
+                        + " after its last heartbeat. If a heartbeat arrives first, the node keeps its lease.";
             case FAILED ->
-                "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it."
-                        + " Unless it registers again, its registration will be deleted automatically.";
+                "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it.";
         };
     }
 
@@ -104,8 +115,17 @@ public record NodeModel(
         return report.flatMap(details -> details.node().likelyCause()).map(LikelyCause::label);
     }
 
-    public Optional<NodeReadiness.Wait> waiting() {
-        return report.flatMap(details -> details.node().readiness().waiting());
+    /** Returns the issues that explain why this node is not ready: its own, or else those that it results from. */
+    public List<Issue> issues() {
+        Optional<NodeHealth> health = row.flatMap(NodeRow::notReady);
+        List<Issue> all = health.isEmpty() ? List.of() : cluster.issues();
+        List<Issue> own = all.stream()
+                .filter(issue -> issue.nodes().contains(id)
+                        || issue.cause().equals(health.orElseThrow().reason().code()))
+                .toList();
+        return own.isEmpty()
+                ? all.stream().filter(issue -> !issue.nodes().isEmpty()).toList()
+                : own;
     }
 
     public HeartbeatStrip strip() {

@@ -1,8 +1,10 @@
 package io.rollcall.server.admin.nodes;
 
 import com.google.common.collect.Comparators;
+import io.rollcall.process.NodeState;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.registry.health.NodeHealth;
 import java.util.Comparator;
 import java.util.function.Function;
 
@@ -12,7 +14,7 @@ import java.util.function.Function;
 public enum NodeOrder {
     NODE,
     NAME,
-    /** Active nodes first, then suspected nodes, then failed nodes. */
+    /** Ready nodes first, and offline nodes last. */
     STATE,
     ADDRESS,
     /** The most recent heartbeat first. */
@@ -25,7 +27,8 @@ public enum NodeOrder {
         return switch (this) {
             case NODE -> Comparator.comparing(NodeRow::identity);
             case NAME -> Comparator.comparing(NodeRow::name, Comparators.emptiesLast(String.CASE_INSENSITIVE_ORDER));
-            case STATE -> by(NodeView::state);
+            case STATE ->
+                Comparator.comparing(row -> row.health().map(NodeHealth::state).orElse(NodeState.OFFLINE));
             case ADDRESS ->
                 by(node -> node.details().host())
                         .thenComparing(by(node -> node.details().port()));

@@ -6,6 +6,7 @@ import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.NodeReport;
@@ -57,13 +58,16 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
         if (row.isEmpty() && events.isEmpty()) {
             throw noSuchNode();
         }
+        Diagnosis diagnosis = facade.reports().diagnosis(namespace, id);
         NodeModel model = new NodeModel(
                 namespace,
+                viewer.summary(namespace),
                 id,
                 report,
                 managed.isPresent(),
                 row,
-                facade.reports().diagnosis(namespace, id).problem(),
+                // The cluster's issues describe a node that is merely absent.
+                diagnosis.problem().filter(problem -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT),
                 isClustered,
                 events,
                 facade.admission().blocks().stream()

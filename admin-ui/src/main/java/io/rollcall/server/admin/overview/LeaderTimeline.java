@@ -7,11 +7,14 @@ import io.rollcall.server.admin.chart.TimeAxis;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.viewer.OverviewFacade;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * A timeline of the last hour's leaders, with one row per namespace and one band (a colored bar) for each period of
@@ -58,7 +61,7 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
         }
     }
 
-    static LeaderTimeline of(Map<String, NamespaceHistory> histories, Instant now) {
+    static LeaderTimeline of(Map<String, NamespaceHistory> histories, OverviewFacade facade, Instant now) {
         Map<String, List<LeaderSpan>> withLeaders = new TreeMap<>();
         histories.forEach((name, history) -> {
             if (history.leaders().stream().anyMatch(span -> span.node().isPresent())) {
@@ -71,7 +74,13 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
                 .orElse(now);
         TimeAxis axis = TimeAxis.covering(earliest, now);
         List<Row> rows = withLeaders.entrySet().stream()
-                .map(entry -> new Row(entry.getKey(), bands(entry.getValue(), axis)))
+                .map(entry -> new Row(
+                        entry.getKey(),
+                        bands(
+                                entry.getValue(),
+                                axis,
+                                span -> facade.machineName(
+                                        entry.getKey(), span.node().orElseThrow(), span.since()))))
                 .sorted(comparing((Row row) -> !row.isLeaderless())
                         .thenComparing(row -> -row.bands().size())
                         .thenComparing(Row::namespace))
@@ -79,7 +88,8 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
         return new LeaderTimeline(axis, rows.stream().limit(MAX_ROWS).toList(), Math.max(0, rows.size() - MAX_ROWS));
     }
 
-    private static List<Band> bands(List<LeaderSpan> spans, TimeAxis axis) {
+    private static List<Band> bands(
+            List<LeaderSpan> spans, TimeAxis axis, Function<LeaderSpan, Optional<String>> names) {
         List<Band> bands = new ArrayList<>();
         Instant historyStart = spans.get(0).since();
         if (historyStart.isAfter(axis.start())) {
@@ -94,13 +104,14 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
         for (int i = first; i < spans.size(); i++) {
             Instant until = i + 1 < spans.size() ? spans.get(i + 1).since() : axis.end();
             if (until.isAfter(axis.start())) {
-                bands.add(band(spans.get(i), i, axis, until));
+                bands.add(band(spans.get(i), i, axis, until, names));
             }
         }
         return bands;
     }
 
-    private static Band band(LeaderSpan span, int index, TimeAxis axis, Instant until) {
+    private static Band band(
+            LeaderSpan span, int index, TimeAxis axis, Instant until, Function<LeaderSpan, Optional<String>> names) {
         Instant from = span.since();
         if (span.node().isEmpty()) {
             boolean isBeforeFirstLeader = span.term() == 0 && index == 0;
@@ -116,7 +127,9 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
                             "no leader since " + Formats.timestamp(from));
         }
         int node = span.node().getAsInt();
-        String label = "node " + node + (span.term() == 0 ? "" : ", term " + Formats.number(span.term()));
+        String label = "node " + node
+                + names.apply(span).map(name -> " (" + name + ")").orElse("")
+                + (span.term() == 0 ? "" : ", term " + Formats.number(span.term()));
         String kind = "l" + (node % 2 * 2 + index % 2);
         return band(
                 kind, axis, from, until, label, Integer.toString(node), label + ", since " + Formats.timestamp(from));

@@ -58,7 +58,7 @@ public record OverviewPage(Pages pages, Clock clock) {
                 // the "overview-cells" element, which fleet.js then draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),
                 new Part("overview-cells", "fleet/cells.jte", FleetMap.of(sortedBySeverity(namespaces), overview)),
-                new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, now)),
+                new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, overview, now)),
                 new Part("overview-foot", "overview/foot.jte", new Footer(gateway, overview.gatewayHistory())));
     }
 

@@ -1,40 +1,31 @@
 package io.rollcall.server.admin.overview;
 
+import io.rollcall.process.NodeState;
 import io.rollcall.server.admin.chart.Sparkline;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.Samples;
-import io.rollcall.server.admin.view.Severity;
+import io.rollcall.server.registry.health.Health;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The numbers at the top of the overview.
  *
- * @param problems the number of namespaces whose worst issue has the severity "problem"
- * @param warnings the number of namespaces whose worst issue has the severity "warning"
- * @param unhealthyHistory the number of suspected or failed nodes at each sampling time in the last hour
- * @param failedHistory the number of failed nodes at each sampling time in the last hour
+ * @param notReadyHistory the number of expected nodes that were not ready at each sampling time in the last hour
  * @param heartbeats the number of heartbeats in each interval, summed over all namespaces
  * @param showsLatency whether the user may see the call latency, which covers all namespaces
  * @param certificateExpiresIn the time until the gateway's certificate expires
  */
 public record Totals(
-        int namespaces,
-        long problems,
-        long warnings,
-        int active,
-        int suspected,
-        int failed,
-        Samples unhealthyHistory,
-        Samples failedHistory,
+        List<NamespaceSummary> namespaces,
+        Samples notReadyHistory,
         Samples heartbeats,
         GatewayHistory gateway,
         boolean showsLatency,
@@ -48,46 +39,33 @@ public record Totals(
             Instant certificateExpiry,
             Instant now) {
         return new Totals(
-                namespaces.size(),
-                count(namespaces, Severity.PROBLEM),
-                count(namespaces, Severity.WARNING),
-                namespaces.stream().mapToInt(NamespaceSummary::active).sum(),
-                namespaces.stream().mapToInt(NamespaceSummary::suspected).sum(),
-                namespaces.stream().mapToInt(NamespaceSummary::failed).sum(),
-                Samples.sum(histories.stream()
-                        .flatMap(history -> Stream.of(history.suspected(), history.failed()))
-                        .toList()),
-                Samples.sum(histories.stream().map(NamespaceHistory::failed).toList()),
+                namespaces,
+                Samples.sum(histories.stream().map(NamespaceHistory::notReady).toList()),
                 Samples.sum(histories.stream().map(NamespaceHistory::heartbeats).toList()),
                 gateway,
                 showsLatency,
                 Duration.between(now, certificateExpiry));
     }
 
-    private static long count(List<NamespaceSummary> namespaces, Severity worst) {
+    public long count(Health health) {
         return namespaces.stream()
-                .filter(namespace -> namespace.worstSeverity().equals(Optional.of(worst)))
+                .filter(namespace -> namespace.health() == health)
                 .count();
     }
 
+    public int count(NodeState state) {
+        return namespaces.stream()
+                .mapToInt(namespace -> namespace.cluster().count(state))
+                .sum();
+    }
+
     public int nodes() {
-        return active + suspected + failed;
+        return namespaces.stream().mapToInt(NamespaceSummary::nodes).sum();
     }
 
-    public Sparkline unhealthyLine() {
-        return Sparkline.of(unhealthyHistory, unhealthyScale());
-    }
-
-    public Sparkline failedLine() {
-        return Sparkline.of(failedHistory, unhealthyScale());
-    }
-
-    /**
-     * Returns the y axis range for the chart of unhealthy nodes. The range is at least 5% of the node count, so that a
-     * few unhealthy nodes in a large fleet do not look like a major outage.
-     */
-    private int unhealthyScale() {
-        return Math.max(Math.max(1, nodes() / 20), unhealthyHistory.largest());
+    /** The range is at least 5% of the nodes, so that a few missing nodes in a large fleet do not look like an outage. */
+    public Sparkline notReadyLine() {
+        return Sparkline.of(notReadyHistory, Math.max(Math.max(1, nodes() / 20), notReadyHistory.largest()));
     }
 
     /**

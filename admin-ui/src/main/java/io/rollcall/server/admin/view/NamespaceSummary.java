@@ -1,20 +1,22 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.health.Severity;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a namespace, without its nodes.
+ * The state of a namespace.
  *
  * @param revision the namespace's revision, which counts its changes
  * @param epoch the current epoch, which increases each time the bootstrap starts over
  * @param bootstrapPolicy {@code once} or {@code when-empty}
  * @param hasDisks whether a member of the current epoch has kept the cluster's state on disk
  * @param term the recorded Raft term, or 0 if there is none
- * @param active the number of nodes with a recent heartbeat
- * @param suspected the number of nodes that have missed heartbeats but still hold a lease
- * @param failed the number of nodes whose lease has expired but which are still listed
+ * @param cluster the health, and the states of the nodes
  * @param issues the issues that need an administrator's attention, most severe first
  */
 public record NamespaceSummary(
@@ -27,9 +29,7 @@ public record NamespaceSummary(
         Optional<LeaderView> leader,
         long term,
         Optional<Conflict> conflict,
-        int active,
-        int suspected,
-        int failed,
+        ClusterHealth cluster,
         List<Issue> issues) {
     /** Two nodes were reported as the leader. The fields are those of the proto message {@code LeaderConflict}. */
     public record Conflict(long term, int leaderId, int claimantId, int reportedBy) {}
@@ -40,7 +40,11 @@ public record NamespaceSummary(
 
     /** Returns the total number of nodes, regardless of their state. */
     public int nodes() {
-        return active + suspected + failed;
+        return cluster.total();
+    }
+
+    public Health health() {
+        return cluster.health();
     }
 
     /** Returns the highest severity of any issue, or empty if there are no issues. */

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.view;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
-import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.process.NodeState;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,17 +12,17 @@ import java.util.stream.Stream;
  * namespace, several adjacent nodes share a cell, which shows the worst of their states. Immutable.
  *
  * <pre>
- *   nodes:               1 active     2 active, leader     3 failed     9 active
- *   one node per cell:   [ACTIVE]     [ACTIVE, leader]     [FAILED]     [ACTIVE]
- *   two nodes per cell:  [ACTIVE, leader             ]     [FAILED             ]
+ *   nodes:               1 ready      2 ready,  leader     3 failed     9 ready
+ *   one node per cell:   [READY]      [READY, leader]      [FAILED]     [READY]
+ *   two nodes per cell:  [READY,  leader             ]     [FAILED             ]
  * </pre>
  */
 public record NodeCells(int nodesPerCell, List<Cell> cells) {
     /**
      * @param firstId the lowest id among the cell's nodes
-     * @param state the worst state among them: failed is worse than suspected, which is worse than active
+     * @param state the state among theirs that {@link NodeState} declares last
      */
-    public record Cell(int firstId, NodeStatus state, boolean hasLeader) {
+    public record Cell(int firstId, NodeState state, boolean hasLeader) {
         private Cell merge(Cell next) {
             return new Cell(firstId, Comparators.max(state, next.state), hasLeader || next.hasLeader);
         }

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.process.NodeState;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
@@ -7,13 +9,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * An entry of a namespace's node list: a node that is registered, enrolled or both, or an enrolled operator or reader.
+ * An entry of a namespace's node list: a node that is registered, missing or enrolled, or an enrolled operator or
+ * reader.
  *
+ * @param health present for a listed node and for a missing member
  * @param certificateExpiry when the certificate of a node with an external CA expires, or empty unless that node is
  *     connected to this gateway
  */
 public record NodeRow(
         IdentityName identity,
+        Optional<NodeHealth> health,
         Optional<NodeView> registration,
         Optional<IdentityRow> enrollment,
         Optional<Instant> certificateExpiry) {
@@ -28,14 +33,16 @@ public record NodeRow(
         return identity + name().map(name -> " (" + name + ")").orElse("");
     }
 
-    /** Returns a node's liveness. Operators and readers never register, so their status is their kind. */
-    public String status() {
-        return registration
-                .map(node -> node.state().wireName())
-                .orElse(
-                        identity.nodeId().isPresent()
-                                ? "offline"
-                                : identity.kind().label());
+    /** Returns a node's state. Operators and readers never register, so their state is their kind. */
+    public String state() {
+        return identity.nodeId().isPresent()
+                ? health.map(NodeHealth::state).orElse(NodeState.OFFLINE).label()
+                : identity.kind().label();
+    }
+
+    /** Returns why an expected node is not ready. */
+    public Optional<NodeHealth> notReady() {
+        return health.filter(node -> node.state() != NodeState.READY);
     }
 
     public boolean holdsLease() {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param claim the node's last report of which node is the leader, or empty if the node has sent no report since
  *     the gateway started
  * @param likelyCause the problem with the node's credentials that explains why the node is not active, if any
+ * @param isOffered whether xDS and http_sd may offer the node, which they also do while it is suspected
  */
 public record NodeView(
         Node entry,
@@ -28,13 +29,17 @@ public record NodeView(
 
         Optional<ClaimView> claim,
         Optional<LikelyCause> likelyCause,
-        NodeReadiness readiness) {
+        boolean isOffered) {
     public int id() {
         return entry.id().value();
     }
 
-    public NodeStatus state() {
+    public NodeStatus status() {
         return entry.status();
+    }
+
+    public boolean isLeaderEligible() {
+        return entry.role().isLeaderEligible();
     }
 
     public NodeDetails details() {

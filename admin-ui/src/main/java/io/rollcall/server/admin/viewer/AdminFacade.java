@@ -1,13 +1,12 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.process.Version;
-import io.rollcall.server.admin.backend.AttentionRules;
 import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.backend.NamespaceAttention;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.BootstrapPhase;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.IdentityRow;
-import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.admin.view.LeaderView;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
@@ -19,6 +18,9 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The gateway as one user may see and change it. Pages and API routes reach the core only through this class
@@ -64,7 +67,12 @@ public final class AdminFacade {
     }
 
     public OverviewFacade overview() {
-        return new OverviewFacade(backend.registry(), backend.lastHour(), backend.cells(), access);
+        return new OverviewFacade(
+                backend.registry(),
+                backend.lastHour(),
+                backend.cells(),
+                backend.diagnoses().names(),
+                access);
     }
 
     public ReportsFacade reports() {
@@ -104,7 +112,7 @@ public final class AdminFacade {
         return backend.alarms().all().stream()
                 .filter(alarm ->
                         alarm.subject().namespace().filter(served::contains).isEmpty())
-                .map(alarm -> AttentionRules.of(
+                .map(alarm -> NamespaceAttention.of(
                         alarm,
                         alarm.subject().namespace().map(name -> name + ": ").orElse("gateway: ")))
                 .toList();
@@ -137,13 +145,13 @@ public final class AdminFacade {
     public List<NamespaceSummary> namespaces() {
         return backend.registry().all().stream()
                 .filter(namespace -> access.canView(namespace.name().value()))
-                .map(namespace -> summary(namespace.name(), namespace.state()))
+                .map(this::summary)
                 .toList();
     }
 
     /** Returns a namespace's summary, which omits the node list, or empty if the namespace does not exist. */
     public Optional<NamespaceSummary> summary(String name) {
-        return find(name).map(found -> summary(found.name(), found.state()));
+        return find(name).map(this::summary);
     }
 
     /** Returns a namespace and its nodes, which are ordered by id. Returns empty if the namespace does not exist. */
@@ -151,50 +159,70 @@ public final class AdminFacade {
         return find(name).map(this::detail);
     }
 
-    /** Returns the namespace's registered nodes and enrolled identities as one list, ordered by identity. */
+    /** Returns the namespace's registered nodes, missing members and enrolled identities as one list, ordered by identity. */
     public List<NodeRow> rows(NamespaceDetail detail) {
         String name = detail.summary().name();
-        return rows(name, detail.nodes(), enrollment().identities(name));
+        ClusterHealth cluster = detail.summary().cluster();
+        return rows(
+                name, cluster, cluster.notReady(), detail.nodes(), enrollment().identities(name));
     }
 
-    private List<NodeRow> rows(String name, List<NodeView> nodes, List<EnrolledIdentity> identities) {
+    private List<NodeRow> rows(
+            String name,
+            ClusterHealth cluster,
+            Stream<NodeHealth> unlisted,
+            List<NodeView> nodes,
+            List<EnrolledIdentity> identities) {
         NamespaceName namespace = new NamespaceName(name);
         boolean isManaged = enrollment().namespace(name).isPresent();
         Map<IdentityName, NodeRow> rows = new TreeMap<>();
+        unlisted.forEach(node -> {
+            IdentityName id = IdentityName.node(node.id());
+            rows.put(id, new NodeRow(id, Optional.of(node), Optional.empty(), Optional.empty(), Optional.empty()));
+        });
         for (NodeView node : nodes) {
             IdentityName id = IdentityName.node(node.id());
             Optional<Instant> expiry = isManaged
                     ? Optional.empty()
                     : backend.views().certificateExpiry(namespace, node.entry().id());
-            rows.put(id, new NodeRow(id, Optional.of(node), Optional.empty(), expiry));
+            rows.put(id, new NodeRow(id, cluster.node(node.id()), Optional.of(node), Optional.empty(), expiry));
         }
         boolean isClustered = backend.cluster().status().isPresent();
         Instant now = backend.clock().instant();
         Predicate<EnrolledIdentity> outdated = enrollment().outdated(name, now);
         for (EnrolledIdentity identity : identities) {
-            Optional<NodeView> node =
-                    Optional.ofNullable(rows.get(identity.name())).flatMap(NodeRow::registration);
+            Optional<NodeRow> node = Optional.ofNullable(rows.get(identity.name()));
             // The store receives a renewal at most every ten minutes, so only those that this gateway has served
             // since it started are exact. In a gateway cluster, another gateway may have served a later one.
             boolean isExact = !isClustered && !identity.renewedAt().isBefore(backend.startedAt());
             IdentityRow enrolled = new IdentityRow(identity, identity.state(now), outdated.test(identity), isExact);
-            rows.put(identity.name(), new NodeRow(identity.name(), node, Optional.of(enrolled), Optional.empty()));
+            rows.put(
+                    identity.name(),
+                    new NodeRow(
+                            identity.name(),
+                            node.flatMap(NodeRow::health),
+                            node.flatMap(NodeRow::registration),
+                            Optional.of(enrolled),
+                            Optional.empty()));
         }
         return List.copyOf(rows.values());
     }
 
-    /** Returns one entry of the node list, or empty if the identity is neither registered nor enrolled. */
+    /** Returns one entry of the node list, or empty if the identity has none. */
     public Optional<NodeRow> row(String name, IdentityName identity) {
         return find(name).flatMap(found -> {
-            NamespaceState state = found.state();
+            ClusterHealth cluster = ClusterHealth.of(backend.registry(), found);
+            NamespaceState state = cluster.state();
             List<NodeView> node = identity.nodeId().stream()
                     .mapToObj(id -> state.node(NodeId.of(id)))
                     .flatMap(Optional::stream)
-                    .map(backend.views().in(found.name(), state))
+                    .map(listed -> backend.views().of(found.name(), state, listed))
                     .toList();
             List<EnrolledIdentity> enrolled =
                     enrollment().identity(name, identity).stream().toList();
-            return rows(name, node, enrolled).stream().findFirst();
+            Stream<NodeHealth> known =
+                    identity.nodeId().stream().mapToObj(cluster::node).flatMap(Optional::stream);
+            return rows(name, cluster, known, node, enrolled).stream().findFirst();
         });
     }
 
@@ -214,17 +242,21 @@ public final class AdminFacade {
     }
 
     private NamespaceDetail detail(NamespaceRegistry namespace) {
-        NamespaceState state = namespace.state();
+        NamespaceSummary summary = summary(namespace);
+        NamespaceState state = summary.cluster().state();
         return new NamespaceDetail(
-                summary(namespace.name(), state),
+                summary,
                 state.nodes().values().stream()
-                        .map(backend.views().in(namespace.name(), state))
+                        .map(node -> backend.views().of(namespace.name(), state, node))
                         .toList(),
                 backend.views().settings().timing(namespace.name()).heartbeatInterval(),
                 backend.views().settings().timing(namespace.name()).nodeTimeout());
     }
 
-    private NamespaceSummary summary(NamespaceName name, NamespaceState state) {
+    private NamespaceSummary summary(NamespaceRegistry namespace) {
+        NamespaceName name = namespace.name();
+        ClusterHealth cluster = ClusterHealth.of(backend.registry(), namespace);
+        NamespaceState state = cluster.state();
         return new NamespaceSummary(
                 name.value(),
                 state.revision(),
@@ -235,10 +267,8 @@ public final class AdminFacade {
                 state.leaderNode().map(node -> leader(state, node)),
                 state.leader().term(),
                 conflict(state.leader()),
-                state.liveCount() - state.suspected(),
-                state.suspected(),
-                state.failed(),
-                backend.attention().of(name, state));
+                cluster,
+                backend.attention().of(name, cluster));
     }
 
     private static LeaderView leader(NamespaceState state, Node node) {

@@ -1,15 +1,18 @@
 package io.rollcall.server.admin.viewer;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import io.rollcall.server.admin.backend.events.MachineNames;
 import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.admin.view.NodeCells.Cell;
 import io.rollcall.server.admin.view.Samples;
-import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.health.ClusterHealth;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,12 +21,19 @@ public final class OverviewFacade {
     private final Registry registry;
     private final LastHour lastHour;
     private final Cache<NamespaceState, NodeCells> cells;
+    private final MachineNames names;
     private final RoleBindings access;
 
-    OverviewFacade(Registry registry, LastHour lastHour, Cache<NamespaceState, NodeCells> cells, RoleBindings access) {
+    OverviewFacade(
+            Registry registry,
+            LastHour lastHour,
+            Cache<NamespaceState, NodeCells> cells,
+            MachineNames names,
+            RoleBindings access) {
         this.registry = registry;
         this.lastHour = lastHour;
         this.cells = cells;
+        this.names = names;
         this.access = access;
     }
 
@@ -34,16 +44,22 @@ public final class OverviewFacade {
      * @param nodesPerCell the number of nodes per cell, at least 1
      */
     public Optional<NodeCells> cells(String namespace, int nodesPerCell) {
-        return access.visible(namespace).flatMap(registry::find).map(found -> cells(found.state(), nodesPerCell));
+        return access.visible(namespace)
+                .flatMap(registry::find)
+                .map(found -> cells(ClusterHealth.of(registry, found), nodesPerCell));
     }
 
-    private NodeCells cells(NamespaceState state, int nodesPerCell) {
+    /** Returns the name of the machine that had a node's ID at the given time, if it is known. */
+    public Optional<String> machineName(String namespace, int id, Instant time) {
+        return access.visible(namespace).flatMap(visible -> names.of(namespace, id, time));
+    }
+
+    private NodeCells cells(ClusterHealth cluster, int nodesPerCell) {
+        NamespaceState state = cluster.state();
         NodeCells cached = cells.getIfPresent(state);
         if (cached == null || cached.nodesPerCell() != nodesPerCell) {
-            Session leader = state.leader().leader();
-            Stream<Cell> nodes = state.nodes().values().stream()
-                    .map(node -> new Cell(
-                            node.id().value(), node.status(), node.session().equals(leader)));
+            int leader = state.leaderNode().map(node -> node.id().value()).orElse(NodeId.NONE);
+            Stream<Cell> nodes = cluster.nodes().map(node -> new Cell(node.id(), node.state(), node.id() == leader));
             cached = NodeCells.of(nodes, nodesPerCell);
             cells.put(state, cached);
         }

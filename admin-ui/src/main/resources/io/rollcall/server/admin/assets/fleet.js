@@ -1,16 +1,17 @@
 // Draws the fleet map, a grid with one cell per node, from the JSON in #fleet-cells (see FleetMap.java). Each namespace
 // is drawn on a canvas from a few cached sprites, because thousands of DOM elements would take seconds to render.
-const STATES = { a: 'active', s: 'suspected', f: 'failed' };
+const STATES = { r: 'ready', j: 'joining', u: 'unready', s: 'suspected', f: 'failed', o: 'offline' };
 
 const number = (value) => value.toLocaleString('en').replaceAll(',', '\u202f');
 
 const groups = new Map(); // Maps a namespace's name to its DOM element, canvas, cells and cell positions.
 let drawnJson = ''; // The JSON text from which the map was most recently drawn.
 let size = 12; // The size of a cell, in pixels.
+let readyColor; // Ready nodes turn gray while the gateway's state may be outdated.
 let sprites = new Map();
 const rowHeight = () => Math.round(size * 0.87); // Round to whole pixels, so that the rows are evenly spaced.
 
-// Decodes "A4+3f" to [{ id: 0, letter: 'A' }, …]. The ids are meaningful only if hasIds is true in the JSON.
+// Decodes "R4+3f" to [{ id: 0, letter: 'R' }, …]. The ids are meaningful only if hasIds is true in the JSON.
 function decode(text) {
   const cells = [];
   let id = -1;
@@ -32,7 +33,7 @@ function place(cells, hasIds) {
   return places;
 }
 
-function describe(name, cells, perCell) {
+function describe(cells, perCell) {
   const parts = Object.entries(STATES)
     .map(([letter, state]) => [cells.filter((cell) => cell.letter.toLowerCase() === letter).length, state])
     .filter(([count]) => count > 0)
@@ -41,18 +42,8 @@ function describe(name, cells, perCell) {
   return `${perCell > 1 ? `cells of ${perCell} nodes: ` : ''}${parts.join(', ')}; ${leader ? 'has a leader' : 'no leader'}`;
 }
 
-function color(state) {
-  return getComputedStyle(document.querySelector(`#fleet-legend [data-state="${state}"] svg`)).color;
-}
-
-function hexagon(context, center, radius) {
-  context.beginPath();
-  for (let i = 0; i < 6; i++) {
-    const angle = Math.PI / 6 + (i * Math.PI) / 3;
-    context.lineTo(center + radius * Math.cos(angle), center + radius * Math.sin(angle));
-  }
-  context.closePath();
-}
+// The legend defines the shape and the color of each state, in a box of 12 by 12 units around the origin.
+const symbol = (state) => document.querySelector(`#fleet-legend .${state} path`);
 
 function sprite(letter) {
   const cached = sprites.get(letter);
@@ -63,37 +54,19 @@ function sprite(letter) {
   const context = canvas.getContext('2d');
   context.scale(scale, scale);
   const center = size / 2;
-  const radius = size * 0.52;
-  const state = STATES[letter.toLowerCase()];
-  const isLeader = letter !== letter.toLowerCase();
   if (letter === ' ') {
     context.fillStyle = getComputedStyle(document.getElementById('fleet')).borderTopColor;
     context.fillRect(center - 1, center - 1, 2, 2);
   } else {
-    context.fillStyle = color(isLeader && state === 'active' ? 'leader' : state);
-    hexagon(context, center, radius);
-    if (state === 'suspected' && !isLeader) {
-      context.beginPath();
-      context.moveTo(center, center - radius);
-      context.lineTo(center + radius * 0.95, center + radius * 0.75);
-      context.lineTo(center - radius * 0.95, center + radius * 0.75);
-    }
-    context.fill();
-    context.globalCompositeOperation = 'destination-out';
-    if (isLeader) {
-      context.beginPath();
-      context.arc(center, center, size * 0.2, 0, 2 * Math.PI);
-      context.fill();
-    } else if (state === 'failed') {
-      const arm = size * 0.2;
-      context.lineWidth = Math.max(1, size * 0.13);
-      context.beginPath();
-      context.moveTo(center - arm, center - arm);
-      context.lineTo(center + arm, center + arm);
-      context.moveTo(center + arm, center - arm);
-      context.lineTo(center - arm, center + arm);
-      context.stroke();
-    }
+    const shape = symbol(letter === 'R' ? 'leader' : STATES[letter.toLowerCase()]);
+    const style = getComputedStyle(shape);
+    const path = new Path2D(shape.getAttribute('d'));
+    context.translate(center, center);
+    context.scale(size / 11.5, size / 11.5);
+    context.fillStyle = context.strokeStyle = style.color;
+    context.lineWidth = parseFloat(style.strokeWidth);
+    if (style.fill === 'none') context.stroke(path);
+    else context.fill(path);
   }
   sprites.set(letter, canvas);
   return canvas;
@@ -129,7 +102,8 @@ function showHoveredCell(name, event) {
   const cell = cellAt(group, event);
   group.canvas.classList.toggle('pointed', cell !== undefined);
   const state = cell && `${STATES[cell.letter.toLowerCase()]}${cell.letter !== cell.letter.toLowerCase() ? ', leader' : ''}`;
-  const subject = group.hasIds && cell ? `node ${cell.id} of ${name}` : name;
+  const machine = cell && group.names[cell.id];
+  const subject = group.hasIds && cell ? `node ${cell.id}${machine ? ` (${machine})` : ''} of ${name}` : name;
   document.getElementById('fleet-at').textContent = cell ? `${subject}: ${state}` : '';
 }
 
@@ -160,7 +134,7 @@ function create(name) {
   return { element, canvas, count, text, cells: undefined };
 }
 
-const sizeFor = (cells) => (cells <= 100 ? 16 : cells <= 1_000 ? 12 : cells <= 4_000 ? 9 : 7);
+const sizeFor = (cells) => (cells <= 400 ? 16 : cells <= 1_000 ? 12 : cells <= 4_000 ? 9 : 7);
 
 function draw(redrawAll) {
   const list = document.getElementById('fleet');
@@ -168,6 +142,8 @@ function draw(redrawAll) {
   if (!list || !source || (source === drawnJson && !redrawAll)) return;
   drawnJson = source;
   const fleet = JSON.parse(source);
+  redrawAll ||= readyColor !== getComputedStyle(symbol('ready')).color;
+  readyColor = getComputedStyle(symbol('ready')).color;
   const isResized = size !== sizeFor(fleet.cells);
   if (redrawAll || isResized) {
     // A namespace's own map is in a narrow column, above the charts.
@@ -183,7 +159,7 @@ function draw(redrawAll) {
   }
   const focused = document.activeElement;
   const changed = [];
-  fleet.groups.forEach(({ name, nodes, cells: text }, i) => {
+  fleet.groups.forEach(({ name, health, ready, expected, names, cells: text }, i) => {
     const group = groups.get(name) ?? create(name);
     groups.set(name, group);
     if (list.children[i] !== group.element) list.insertBefore(group.element, list.children[i] ?? null);
@@ -192,11 +168,15 @@ function draw(redrawAll) {
       group.cells = text;
       group.hasIds = fleet.hasIds;
       group.places = place(cells, fleet.hasIds);
-      group.count.textContent = number(nodes);
-      group.text.textContent = describe(name, cells, fleet.nodesPerCell);
+      group.description = describe(cells, fleet.nodesPerCell);
       group.element.dataset.size = cells.length > 1_500 ? 'full' : cells.length > 400 ? 'wide' : 'usual';
       changed.push(group);
     }
+    group.names = names;
+    group.element.dataset.health = health;
+    group.count.textContent = `${number(ready)}/${number(expected)}`;
+    group.count.title = `${health}, ${ready} of ${expected} ready`;
+    group.text.textContent = `${health}: ${group.description}`;
   });
   changed.forEach(paint); // Paint only after all namespaces are laid out, so that their widths are final.
   if (focused !== document.activeElement && focused.isConnected) focused.focus();

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.process.NodeState;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.config.TestSettings;
@@ -14,6 +14,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.io.IOException;
 import java.time.Duration;
@@ -154,7 +155,10 @@ class NodeSelectionTest {
                 Duration.ofSeconds(heartbeatAgeSeconds),
                 Optional.empty(),
                 Optional.empty(),
-                NodeReadiness.READY_MEMBER);
-        return new NodeRow(IdentityName.node(id), Optional.of(view), Optional.empty(), Optional.empty());
+                true);
+        var health = new NodeHealth(
+                id, NodeState.of(state.wireName(), false, false), NodeHealth.Reason.NONE, NOW, details.address(), "");
+        return new NodeRow(
+                IdentityName.node(id), Optional.of(health), Optional.of(view), Optional.empty(), Optional.empty());
     }
 }

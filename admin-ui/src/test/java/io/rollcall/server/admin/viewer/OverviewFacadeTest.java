@@ -3,10 +3,11 @@ package io.rollcall.server.admin.viewer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.process.NodeState;
+import io.rollcall.server.admin.backend.events.MachineNames;
 import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.memory.InMemoryStore;
@@ -14,6 +15,7 @@ import io.rollcall.server.testing.DiscardingAuditSink;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class OverviewFacadeTest {
@@ -30,14 +32,18 @@ class OverviewFacadeTest {
                 Clock.systemUTC(),
                 System::nanoTime)) {
             OverviewFacade console = new OverviewFacade(
-                    registry, lastHour, Caffeine.newBuilder().weakKeys().build(), RoleBindings.everywhere(Role.VIEWER));
+                    registry,
+                    lastHour,
+                    Caffeine.newBuilder().weakKeys().build(),
+                    new MachineNames((namespace, id) -> Optional.empty()),
+                    RoleBindings.everywhere(Role.VIEWER));
             Registrations.register(registry.of(ALPHA), 1, 11);
             Registrations.register(registry.of(ALPHA), 5, 55);
 
             NodeCells cells = console.cells("alpha", 1).orElseThrow();
             assertThat(cells.size()).isEqualTo(2);
             assertThat(cells.cells().get(1).firstId()).isEqualTo(5);
-            assertThat(cells.cells().get(1).state()).isEqualTo(NodeStatus.ACTIVE);
+            assertThat(cells.cells().get(1).state()).isEqualTo(NodeState.READY);
             assertThat(cells.cells().get(0).hasLeader())
                     .as("the bootstrap node is the leader until the first leader report")
                     .isTrue();

@@ -1,5 +1,6 @@
 package io.rollcall.cli.supervisor;
 
+import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,7 @@ final class HealthCheck {
     private final Consumer<String> log;
     private boolean hasPassed;
     private String cluster = "";
+    private String failure = "";
     private long failures;
     private long skippedChecks;
     private long lostQuorumReports;
@@ -64,6 +66,7 @@ final class HealthCheck {
             log.accept("the check passed");
         }
         hasPassed = true;
+        failure = "";
         failures = 0;
         skippedChecks = 0;
         lostQuorumReports = 0;
@@ -81,6 +84,11 @@ final class HealthCheck {
         if (failures % FAILURES_PER_LOG_LINE == (hasPassed ? MAX_FAILURES : 0)) {
             String state = hasPassed ? "the server is not ready, because" : "waiting for the server to start;";
             log.accept(state + " the check failed: " + reason);
+            // Each new text is a write to the registry, which a changing timestamp or counter does not justify.
+            String text = Printable.line("the check failed: " + reason, Printable.MAX_MESSAGE_LENGTH);
+            if (!text.replaceAll("[0-9]", "").equals(failure.replaceAll("[0-9]", ""))) {
+                failure = text;
+            }
         }
     }
 
@@ -91,6 +99,6 @@ final class HealthCheck {
     /** A broken check must not stop a working server, so only explicit reports count as a lost quorum. */
     Observation.Health health() {
         OptionalLong term = isReady() ? leaderTerm : OptionalLong.empty();
-        return new Observation.Health(hasPassed, isReady(), lostQuorumReports >= MAX_FAILURES, cluster, term);
+        return new Observation.Health(hasPassed, isReady(), lostQuorumReports >= MAX_FAILURES, cluster, term, failure);
     }
 }

@@ -386,7 +386,8 @@ final class MemberRules {
                 members.text(),
                 role.map(Role::label).orElse(""),
                 recovery.filter(this::mayOffer).map(Recovery::offer).orElse(""),
-                blockedBy);
+                blockedBy,
+                now.server().map(server -> server.health().failure()).orElse(""));
         Optional<Peers> seen = now.view().map(view -> peers);
         return new Decision(action, message, state, status, role, seen, recovery, donorSeenAt, isStartComplete(action));
     }

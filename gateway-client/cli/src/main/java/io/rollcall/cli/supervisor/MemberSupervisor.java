@@ -60,6 +60,13 @@ public final class MemberSupervisor {
                 decision = MemberRules.decide(self, previous, now);
                 apply(now, !decision.message().equals(previous.message()));
             }
+        } catch (IOException | RuntimeException e) {
+            // A stop interrupts this thread, and can also reach the server or a write to the volume first.
+            if (membership != null && !Thread.currentThread().isInterrupted()) {
+                membership.recordFailure(
+                        e instanceof SupervisorException ? String.valueOf(e.getMessage()) : e.toString());
+            }
+            throw e;
         } finally {
             leave();
         }

@@ -98,6 +98,11 @@ final class Membership {
         session.reports().setUnready(hasReportedReady);
     }
 
+    /** Makes {@link #close} end the session as failed. */
+    void recordFailure(String failure) {
+        session.loop().leaveAsFailed(failure);
+    }
+
     void close() {
         session.close();
     }

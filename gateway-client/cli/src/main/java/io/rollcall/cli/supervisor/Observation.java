@@ -53,6 +53,13 @@ record Observation(
      *
      * @param cluster the server's own ID for its cluster, or empty if no check has printed it
      * @param leaderTerm the term in which this server leads its cluster, if it does
+     * @param failure why the check keeps failing, or empty
      */
-    record Health(boolean hasPassed, boolean isReady, boolean hasLostQuorum, String cluster, OptionalLong leaderTerm) {}
+    record Health(
+            boolean hasPassed,
+            boolean isReady,
+            boolean hasLostQuorum,
+            String cluster,
+            OptionalLong leaderTerm,
+            String failure) {}
 }

@@ -1,9 +1,15 @@
 package io.rollcall.cli.supervisor;
 
+import io.rollcall.client.NodeDescription;
+import io.rollcall.process.SupervisorStatus;
+import io.rollcall.text.Printable;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -39,5 +45,12 @@ public record Recipe(
             throw new IllegalArgumentException(
                     "--check-interval, --check-timeout and --stop-timeout must be at least 1s");
         }
+    }
+
+    /** Adds the program's name to the node's metadata, so that the gateway can show what the cluster runs. */
+    public NodeDescription describe(NodeDescription node) {
+        Map<String, String> metadata = new HashMap<>(node.metadata());
+        metadata.put(SupervisorStatus.PROGRAM_KEY, Printable.line(new File(command.get(0)).getName()));
+        return node.metadata(metadata);
     }
 }

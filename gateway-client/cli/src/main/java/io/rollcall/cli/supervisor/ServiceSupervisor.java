@@ -3,13 +3,19 @@ package io.rollcall.cli.supervisor;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.SessionState;
+import io.rollcall.client.internal.session.HealthCalls;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a program without a volume, and lists it while its check passes. It takes no part in the bootstrap (B8). */
 public final class ServiceSupervisor {
+    /** The gateway forgets a failed service after {@code failed-retention}, so a lasting failure is reported again. */
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(10);
+
     private final LocalNode node;
     private final Recipe recipe;
     private @Nullable NodeSession session;
+    private long reportedAt;
 
     public ServiceSupervisor(LocalNode node, Recipe recipe) {
         this.node = node;
@@ -30,13 +36,20 @@ public final class ServiceSupervisor {
                                     ? "another process has registered as this node; give each its own credentials"
                                     : "this node was evicted or revoked");
                 }
-                if (!check.isReady()) {
-                    deregister();
-                } else if (session == null) {
+                if (check.health().hasPassed() && !check.isReady()) {
+                    if (session != null || System.nanoTime() - reportedAt > REPORT_INTERVAL.toNanos()) {
+                        reportFailure(check.health().failure());
+                    }
+                } else if (check.isReady() && session == null) {
                     register();
                     node.manager().reportStarted();
                 }
             }
+        } catch (SupervisorException e) {
+            if (!Thread.currentThread().isInterrupted()) {
+                reportFailure(String.valueOf(e.getMessage()));
+            }
+            throw e;
         } finally {
             deregister();
             server.stop(recipe.stopTimeout(), node.log());
@@ -51,6 +64,20 @@ public final class ServiceSupervisor {
         } catch (GatewayException e) {
             events.outage(e); // The next successful check repeats the attempt.
         }
+    }
+
+    /** Unlists the service, but in a way that does not look like an orderly stop (H2). */
+    private void reportFailure(String failure) {
+        reportedAt = System.nanoTime();
+        try {
+            long incarnation = session == null
+                    ? HealthCalls.registerForFailure(node.client(), node.description())
+                    : session.registration().incarnation();
+            HealthCalls.reportFailure(node.client(), incarnation, failure);
+        } catch (GatewayException e) {
+            node.log().accept("cannot report the failure to the gateway: " + e.getMessage());
+        }
+        deregister();
     }
 
     private void deregister() {

@@ -174,7 +174,12 @@ class MemberSimulationTest {
 
     private void listReady(int id, String host, String clusterId) {
         gateway.list(
-                id, host, new SupervisorStatus(clusterId, "", "", "", "", ""), true, NodeStatus.ACTIVE, gateway.epoch);
+                id,
+                host,
+                new SupervisorStatus(clusterId, "", "", "", "", "", ""),
+                true,
+                NodeStatus.ACTIVE,
+                gateway.epoch);
     }
 
     /** The old machine returns once while the gateway knows of the replacement, which a restore then undoes. */

@@ -102,7 +102,7 @@ final class SimulatedCluster {
         run.hasPassed |= isReady;
         boolean hasLostQuorum = !works && (run.hasPassed || !run.isSilent) && random.nextBoolean();
         return new Health(
-                run.hasPassed, isReady, hasLostQuorum, isReady ? machine.data.cluster() : "", OptionalLong.empty());
+                run.hasPassed, isReady, hasLostQuorum, isReady ? machine.data.cluster() : "", OptionalLong.empty(), "");
     }
 
     private void act(SimulatedMachine machine, Run run, Observation now) {

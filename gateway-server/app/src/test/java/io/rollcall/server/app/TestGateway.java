@@ -14,6 +14,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.enroll.Rollout;
@@ -30,6 +31,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A gateway inside the test JVM. Its monotonic clock is stopped, so that no lease expires by itself. */
@@ -106,7 +108,14 @@ public final class TestGateway implements AutoCloseable {
     /** Adds samples of 100 heartbeats, a heartbeat age of 4.1 s and a latency of 1.7 ms to the history. */
     public void sample(int count) {
         for (int i = 0; i < count; i++) {
-            gateway.adminListeners.lastHour().sample(name -> 100, name -> 4_100, () -> 1_700);
+            gateway.adminListeners
+                    .lastHour()
+                    .sample(
+                            name -> Optional.of(
+                                    new ClusterHealth(gateway.nodes.registry().of(name).state(), true)),
+                            name -> 100,
+                            name -> 4_100,
+                            () -> 1_700);
         }
     }
 

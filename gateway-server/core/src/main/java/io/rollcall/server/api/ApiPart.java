@@ -77,7 +77,14 @@ public final class ApiPart {
                 base.clock(),
                 base.ticker()));
         metrics = new GatewayMetrics(
-                registry, access.connections(), access.policies(), access.tokens(), xds, audit, base.alarms());
+                registry,
+                access.connections(),
+                access.policies(),
+                access.tokens(),
+                xds,
+                audit,
+                base.alarms(),
+                base.clock());
         base.lifecycle().register(metrics);
         nodePort = new NodePort(base, service, xds, access, quotas, registry, forwarding, serving, metrics, audit);
         base.lifecycle().register(nodePort);

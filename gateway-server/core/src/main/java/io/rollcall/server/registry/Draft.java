@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the uncommitted changes of one command. A draft holds the log entries added so far, which have consecutive
@@ -67,19 +68,56 @@ public final class Draft {
     void register(Node node, Instant now) {
         Optional<Node> replaced =
                 state.live(node.id()).filter(live -> !live.session().equals(node.session()));
-        put(node, replaced.flatMap(previous -> end(previous, SessionEnd.Reason.REPLACED, false)));
+        put(node, replaced.flatMap(previous -> interrupt(previous, SessionEnd.Reason.REPLACED, now)));
         replaced.ifPresent(previous -> vacateLeaderOf(previous, now));
     }
 
     /** Removes a live node at its own or an operator's request. */
-    void remove(Node node, boolean mayBeRunning, Instant now) {
-        endSession(node, () -> drop(node.id(), end(node, SessionEnd.Reason.REMOVED, mayBeRunning)), now);
+    void remove(Node node, Departure.Kind kind, Instant now) {
+        drop(node, end(node, SessionEnd.Reason.REMOVED, false, Departure.of(state, node, kind, "", now)), now);
     }
 
-    /** Marks a live node as failed. */
+    /** Removes and retires a live node that has lost its access, which does not prove that it has stopped (B4). */
+    void lockOut(Node node, Instant now) {
+        drop(node, end(node, SessionEnd.Reason.REMOVED, true, null), now);
+    }
+
+    private void drop(Node node, Optional<SessionEnd> ended, Instant now) {
+        endSession(node, () -> drop(node.id(), ended), now);
+    }
+
+    /** Marks a live node as failed because its lease has expired. */
     void expire(Node node, Instant now) {
-        Node failed = node.with(NodeStatus.FAILED, now);
-        endSession(node, () -> put(failed, end(node, SessionEnd.Reason.EXPIRED, true)), now);
+        Departure departure = Departure.of(state, node, Departure.Kind.SILENT, "", now);
+        markFailed(node, end(node, SessionEnd.Reason.EXPIRED, true, departure), now);
+    }
+
+    /** Marks a live node as failed at its own request. Its server has stopped, so no node has to probe it (B4). */
+    void fail(Node node, String failure, Instant now) {
+        Departure departure = Departure.of(state, node, Departure.Kind.FAILED, failure, now);
+        markFailed(node, end(node, SessionEnd.Reason.REMOVED, false, departure), now);
+    }
+
+    private void markFailed(Node node, Optional<SessionEnd> ended, Instant now) {
+        endSession(node, () -> put(node.with(NodeStatus.FAILED, now), ended), now);
+    }
+
+    /** Drops a node that holds no lease, so that its cluster no longer waits for it (H1). */
+    void retire(NodeId id) {
+        if (state.endedSessions()
+                .departureOf(id)
+                .filter(it -> it.kind() != Departure.Kind.RETIRED)
+                .isPresent()) {
+            replaceDeparture(id, null);
+        } else if (state.node(id).isPresent()) {
+            drop(id, Optional.empty());
+        }
+    }
+
+    /** Changes the record of a node that holds no lease. Watchers see a removal, even if the node was not listed. */
+    void replaceDeparture(NodeId id, @Nullable Departure departure) {
+        SessionEnd last = state.endedSessions().of(id).get(0);
+        drop(id, Optional.of(new SessionEnd(last.incarnation(), last.reason(), last.expiredMember(), departure)));
     }
 
     /**
@@ -120,15 +158,22 @@ public final class Draft {
 
     /** Removes a live node in a way that makes its client register again. */
     void reset(Node node, Instant now) {
-        drop(node.id(), end(node, SessionEnd.Reason.RESET, false));
+        drop(node.id(), interrupt(node, SessionEnd.Reason.RESET, now));
         vacateLeaderOf(node, now);
     }
 
-    private Optional<SessionEnd> end(Node node, SessionEnd.Reason reason, boolean mayBeRunning) {
+    /** Ends a session whose node continues with another one. */
+    private Optional<SessionEnd> interrupt(Node node, SessionEnd.Reason reason, Instant now) {
+        Departure departure = Departure.of(state, node, Departure.Kind.STOPPED, "", now);
+        return end(node, reason, false, departure != null && departure.hasDisk() ? departure : null);
+    }
+
+    private Optional<SessionEnd> end(
+            Node node, SessionEnd.Reason reason, boolean mayBeRunning, @Nullable Departure departure) {
         ExpiredMember expired = mayBeRunning && node.role().isMember()
                 ? ExpiredMember.of(node)
                 : ExpiredMember.find(state, node.id()).orElse(null);
-        return Optional.of(new SessionEnd(node.session().incarnation(), reason, expired));
+        return Optional.of(new SessionEnd(node.session().incarnation(), reason, expired, departure));
     }
 
     /** Records that there is no leader if the node's session is the leader's (L3). */

@@ -15,26 +15,30 @@ import org.pcollections.PStack;
  * keeps registering again. In a namespace with very many nodes, the limit per node is lower, but never less than one.
  * In total, a namespace retains at most 2 × {@value #TOTAL_BUDGET} sessions or one session per node, whichever is
  * greater. A lookup finds nothing if the session is no longer retained.
+ *
+ * @param departureBytes the approximate size in memory of the {@link Departure} records
  */
-public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode) {
+public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long departureBytes) {
     static final int MAX_PER_NODE = 16;
     static final int TOTAL_BUDGET = 1 << 17;
 
     public static EndedSessions none() {
-        return new EndedSessions(HashTreePMap.empty());
+        return new EndedSessions(HashTreePMap.empty(), 0);
     }
 
+    /** Adds a record, or replaces the latest one if both describe the same session. */
     EndedSessions plus(NodeId node, SessionEnd end) {
         PStack<SessionEnd> earlier = byNode.getOrDefault(node, ConsPStack.empty());
-        if (!earlier.isEmpty()) { // Keep at most one address per node.
+        if (!earlier.isEmpty() && earlier.get(0).incarnation().equals(end.incarnation())) {
+            earlier = earlier.minus(0);
+        } else if (!earlier.isEmpty()) { // Keep at most one address per node.
             earlier = earlier.with(
                     0,
                     new SessionEnd(earlier.get(0).incarnation(), earlier.get(0).reason()));
         }
         PStack<SessionEnd> newestFirst = earlier.plus(end);
         int limit = limitPerNode(Math.max(1, byNode.size()));
-        return new EndedSessions(byNode.plus(
-                node, newestFirst.size() > limit ? ConsPStack.from(newestFirst.subList(0, limit)) : newestFirst));
+        return with(node, newestFirst.size() > limit ? newestFirst.subList(0, limit) : newestFirst);
     }
 
     static int limitPerNode(int nodes) {
@@ -42,11 +46,26 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode) {
     }
 
     /**
-     * Returns a copy in which the given list replaces the ended sessions recorded for {@code node}. Used when loading
-     * stored state.
+     * Returns a copy in which the given list replaces the ended sessions recorded for {@code node}.
      */
     public EndedSessions with(NodeId node, List<SessionEnd> newestFirst) {
-        return new EndedSessions(byNode.plus(node, ConsPStack.from(newestFirst)));
+        long growth = departureBytes(newestFirst) - departureBytes(of(node));
+        return new EndedSessions(byNode.plus(node, ConsPStack.from(newestFirst)), departureBytes + growth);
+    }
+
+    private static long departureBytes(List<SessionEnd> newestFirst) {
+        return latestDeparture(newestFirst).map(Departure::estimatedBytes).orElse(0);
+    }
+
+    private static Optional<Departure> latestDeparture(List<SessionEnd> newestFirst) {
+        return newestFirst.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(newestFirst.get(0).departure());
+    }
+
+    /** Returns the record that the node's latest ended session has left, even if the node has returned since. */
+    public Optional<Departure> departureOf(NodeId node) {
+        return latestDeparture(of(node));
     }
 
     /** Returns the ended sessions of a node, newest first. */

@@ -107,7 +107,10 @@ public record EpochWait(
         String advice = leaseHolder == null
                 ? "if the cluster is gone, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'"
                 : "if that node is gone for good, run 'rollcall node evict " + namespace + " " + leaseHolder.id() + "'";
-        return advice + " with admin.json, or use the console";
+        String price = leaseHolder == null
+                ? "locks out the old members, and gives up their data"
+                : "stops the node, whose data is lost if a new cluster starts";
+        return advice + " with admin.json, or use the console; this " + price;
     }
 
     /** Identifies the sessions to probe. A member that returns and expires again has another session. */

@@ -173,11 +173,6 @@ public record NamespaceState(
         return leader.current().flatMap(this::live);
     }
 
-    /** Returns whether a running cluster has lost its leader. A cluster that reports no terms may not need one. */
-    public boolean isLeaderMissing() {
-        return leader.term() > 0 && leader.leader() == null && !isClusterGone();
-    }
-
     /** Returns the bootstrap node if it uses the ready step and has not reported ready yet. */
     public Optional<Node> joiningBootstrapNode() {
         return bootstrap.confirmed()

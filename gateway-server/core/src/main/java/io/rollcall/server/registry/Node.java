@@ -8,7 +8,8 @@ import java.time.Instant;
 /**
  * A node's entry in the registry.
  *
- * @param statusSince the wall-clock time at which the node entered {@code status}; for display only
+ * @param statusSince the wall-clock time at which the node entered {@code status}, became unready, or ceased to be
+ *     unready; for display only
  * @param epoch the bootstrap epoch in which the node last registered
  * @param joinedAt the wall-clock time at which this session began; for display only
  * @param revision the revision at which this entry last changed
@@ -60,8 +61,9 @@ public record Node(
         return equals(earlier.with(timing).at(revision));
     }
 
-    Node with(NodeRole newRole) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, newRole, timing);
+    Node with(NodeRole newRole, Instant now) {
+        Instant since = status == NodeStatus.ACTIVE && (role.isUnready() || newRole.isUnready()) ? now : statusSince;
+        return new Node(session, details, status, since, epoch, joinedAt, revision, newRole, timing);
     }
 
     Node with(NodeDetails newDetails) {

@@ -1,11 +1,13 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.net.HostPort;
+import io.rollcall.process.SupervisorStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,13 @@ public record NodeDetails(
 
     /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
     public static final String PORT_PREFIX = "port.";
+
+    /** The products that Rollcall's adapters run, by the adapter's capability. */
+    private static final Map<String, String> ADAPTERS = Map.of(
+            "ratis", "Ratis", "jgroups", "JGroups", "pekko", "Pekko", "hazelcast", "Hazelcast", "torchrun", "torchrun");
+
+    private static final Map<String, String> RECIPES = Map.of("galera", "Galera", "mongodb", "MongoDB");
+    private static final Pattern PROGRAM = Pattern.compile("[\\w.+-]{1,24}");
 
     /** The memory overhead of a string and a reference to it, on a 64-bit JVM. */
     private static final int STRING_OVERHEAD_BYTES = 56;
@@ -96,6 +105,26 @@ public record NodeDetails(
      */
     public OptionalInt port(String use) {
         return HostPort.parsePort(metadata.getOrDefault(PORT_PREFIX + use, ""));
+    }
+
+    /** Returns one word for what the node runs, such as "etcd" or "Ratis", or an empty string if that is unknown. */
+    public String software() {
+        String program = metadata.get(SupervisorStatus.PROGRAM_KEY);
+        if (program != null && PROGRAM.matcher(program).matches()) {
+            return RECIPES.getOrDefault(program, program);
+        }
+        return capabilities.stream()
+                .filter(ADAPTERS::containsKey)
+                .findFirst()
+                .map(ADAPTERS::get)
+                .orElse("");
+    }
+
+    /** Returns whether the supervisor or one of the node's adapters uses a metadata key for its own coordination. */
+    public boolean isInternal(String key) {
+        String prefix = key.substring(0, Math.max(0, key.indexOf('.')));
+        return key.startsWith(SupervisorStatus.PREFIX)
+                || (ADAPTERS.containsKey(prefix) && capabilities.contains(prefix));
     }
 
     /** Returns the TCP port that accepts connections while the node runs. A node that uses UDP can declare one (B4). */

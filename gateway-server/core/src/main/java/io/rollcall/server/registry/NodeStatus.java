@@ -12,8 +12,8 @@ public enum NodeStatus {
     /** The node has missed heartbeats, but its lease has not expired. */
     SUSPECTED,
     /**
-     * The node's lease has expired. The node stays in the node list until the retention period for failed nodes has
-     * passed.
+     * The node's lease has expired, or the node has reported a failure. The node stays in the node list until the
+     * retention period for failed nodes has passed.
      */
     FAILED;
 

@@ -52,6 +52,12 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         }
         draft.removeLegacyNodes(now);
         draft.set(new Bootstrap(Math.max(current.epoch(), memberOfEpoch) + 1, bootstrapNode, true, true), now);
+        if (before.live(id).isEmpty()) { // The cluster stays down, instead of empty, until this node is ready.
+            long epoch = draft.state().bootstrap().epoch();
+            before.endedSessions()
+                    .departureOf(id)
+                    .ifPresent(last -> draft.replaceDeparture(id, last.recoveringIn(epoch)));
+        }
         return draft.state();
     }
 }

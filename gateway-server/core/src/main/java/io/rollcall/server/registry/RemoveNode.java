@@ -10,16 +10,29 @@ import java.util.Optional;
  * Removes a node, at the request of the node itself or of an operator.
  *
  * @param incarnationNumber the incarnation (session id) of the session to end, or 0 if the request had none
- * @param byOperator true if an operator requested the removal. An operator may remove a failed node, and may pass
- *     incarnation 0 to match any session of the node
- * @param mayBeRunning whether the node is removed because it has lost its access, which does not prove that it has
- *     stopped. Such a member counts as expired for B4
+ * @param failure the node's own text if the kind is {@code FAILURE}, and otherwise empty
  * @param now the wall-clock time, for display
  */
-public record RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, boolean mayBeRunning, Instant now)
+public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String failure, Instant now)
         implements Command<RemoveNode.Removal> {
+
+    /** An operator may also remove a failed node, and may pass incarnation 0 to match any session of the node. */
+    public enum Kind {
+        /** The node stops, and may return. */
+        STOP,
+        /** The node leaves its cluster permanently. */
+        RETIREMENT,
+        /** The node's server has failed. */
+        FAILURE,
+        /** An operator stops the node. */
+        EVICTION,
+        /** An operator has taken away the node's access. */
+        REVOCATION
+    }
+
+    /** Creates an eviction or an orderly stop. */
     public RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, Instant now) {
-        this(id, incarnationNumber, byOperator, false, now);
+        this(id, incarnationNumber, byOperator ? Kind.EVICTION : Kind.STOP, "", now);
     }
 
     /** @param found whether a matching node existed and was removed */
@@ -38,18 +51,28 @@ public record RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, 
     @Override
     public Removal decide(Draft draft) {
         Optional<Node> found = draft.state().node(id).filter(this::isTarget);
-        found.ifPresent(node -> {
-            if (node.isLive()) {
-                draft.remove(node, mayBeRunning, now);
-            } else {
-                draft.drop(id, Optional.empty());
-            }
-        });
+        if (found.filter(Node::isLive).isPresent()) {
+            endSession(draft, found.get());
+        } else if (kind == Kind.REVOCATION && draft.state().live(id).isEmpty()) {
+            draft.retire(id);
+        } else if (found.isPresent()) {
+            draft.drop(id, Optional.empty());
+        }
         return new Removal(found.isPresent(), draft.state());
+    }
+
+    private void endSession(Draft draft, Node node) {
+        switch (kind) {
+            case STOP, EVICTION -> draft.remove(node, Departure.Kind.STOPPED, now);
+            case RETIREMENT -> draft.remove(node, Departure.Kind.RETIRED, now);
+            case FAILURE -> draft.fail(node, failure, now);
+            case REVOCATION -> draft.lockOut(node, now);
+        }
     }
 
     private boolean isTarget(Node node) {
         boolean incarnationMatches = node.session().incarnation().matches(incarnationNumber);
+        boolean byOperator = kind == Kind.EVICTION || kind == Kind.REVOCATION;
         return byOperator ? incarnationNumber == 0 || incarnationMatches : node.isLive() && incarnationMatches;
     }
 }

@@ -3,10 +3,9 @@ package io.rollcall.server.registry;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
 import java.util.Map;
-import java.util.Optional;
 
 /**
- * Drops a failed node's entry, and refuses a node that holds a lease. This is the first step of an administrator's
+ * Retires a stopped node (H1), and refuses a node that holds a lease. This is the first step of an administrator's
  * removal. It is a command because only the owner's writer has seen every registration.
  */
 public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
@@ -26,7 +25,7 @@ public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
         if (draft.state().live(id).isPresent()) {
             throw Refusal.NODES_RUNNING.because(stillRunning("node/" + id));
         }
-        draft.state().node(id).ifPresent(failed -> draft.drop(id, Optional.empty()));
+        draft.retire(id);
         return draft.state();
     }
 

@@ -68,7 +68,7 @@ public record ReportReady(
         }
         NodeRole role = isUnready ? node.role().asUnready() : node.role().asReady();
         if (role != node.role()) {
-            draft.put(node.with(role));
+            draft.put(node.with(role, now));
         }
         if (isUnready) {
             draft.vacateLeaderOf(node, now); // B8

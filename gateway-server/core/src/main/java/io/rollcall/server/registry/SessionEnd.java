@@ -7,12 +7,16 @@ import org.jspecify.annotations.Nullable;
  * Records how a session ended, so that the session cannot be revived (T2).
  *
  * @param expiredMember this session or an earlier one of the same node, if it may still be running as a member
+ * @param departure what the end means for the cluster's health, if anything
  */
 public record SessionEnd(
-        Incarnation incarnation, Reason reason, @Nullable ExpiredMember expiredMember) {
+        Incarnation incarnation,
+        Reason reason,
+        @Nullable ExpiredMember expiredMember,
+        @Nullable Departure departure) {
 
     public SessionEnd(Incarnation incarnation, Reason reason) {
-        this(incarnation, reason, null);
+        this(incarnation, reason, null, null);
     }
 
     /**
@@ -23,7 +27,7 @@ public record SessionEnd(
         REPLACED,
         /** The session's lease expired. */
         EXPIRED,
-        /** The node deregistered, or an operator removed it. */
+        /** The node deregistered or reported a failure, or an operator removed it. */
         REMOVED,
         /** The epoch of a legacy client ended, or the session's bootstrap grant became void. */
         RESET

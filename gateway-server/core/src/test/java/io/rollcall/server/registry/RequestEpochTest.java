@@ -114,7 +114,7 @@ class RequestEpochTest {
 
     @Test
     void b4_aRevokedMember_isProbedLikeAnExpiredOne() {
-        alpha.decide(new RemoveNode(NodeId.of(1), 0, true, true, SynchronousNamespace.NOW));
+        alpha.decide(new RemoveNode(NodeId.of(1), 0, RemoveNode.Kind.REVOCATION, "", SynchronousNamespace.NOW));
 
         assertThat(opens(Duration.ZERO, 0)).isFalse();
         assertThat(toProbe()).containsExactly("10.0.0.1:5000");

@@ -20,6 +20,7 @@ public final class SynchronousNamespace {
     static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");
 
     public LeaseTiming timing = TestSettings.TIMING;
+    Instant now = NOW;
     boolean hasDisk;
     boolean isExclusive;
     BootstrapPolicy policy = BootstrapPolicy.ONCE;
@@ -61,7 +62,7 @@ public final class SynchronousNamespace {
                 incarnation,
                 memberOfEpoch,
                 Registrations.UNBOUNDED,
-                NOW,
+                now,
                 role,
                 policy,
                 timing,
@@ -70,40 +71,40 @@ public final class SynchronousNamespace {
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
-        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, hasDisk, false, NOW));
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, hasDisk, false, now));
     }
 
     NamespaceState unready(int node, long incarnation, long epoch) {
-        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, false, hasDisk, true, NOW));
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, false, hasDisk, true, now));
     }
 
     RequestEpoch.Result requestEpoch(int node, long incarnation, Duration connected, long probeId) {
-        return decide(new RequestEpoch(NodeId.of(node), incarnation, connected, probeId, policy, NOW));
+        return decide(new RequestEpoch(NodeId.of(node), incarnation, connected, probeId, policy, now));
     }
 
     RemoveNode.Removal remove(int node, long incarnation) {
-        return decide(new RemoveNode(NodeId.of(node), incarnation, false, NOW));
+        return decide(new RemoveNode(NodeId.of(node), incarnation, false, now));
     }
 
     RemoveNode.Removal removeAsOperator(int node) {
-        return decide(new RemoveNode(NodeId.of(node), 0, true, NOW));
+        return decide(new RemoveNode(NodeId.of(node), 0, true, now));
     }
 
     public ReportLeader.Report report(int reporter, long incarnation, int leader, long term) {
-        return decide(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, NOW, false));
+        return decide(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, now, false));
     }
 
     NamespaceState withdraw(int node, long incarnation, long term) {
-        return decide(new WithdrawLeader(NodeId.of(node), incarnation, term, NOW));
+        return decide(new WithdrawLeader(NodeId.of(node), incarnation, term, now));
     }
 
     NamespaceState reset(boolean force, long epoch) {
-        return decide(new ResetBootstrap(force, epoch, "test reset", NOW));
+        return decide(new ResetBootstrap(force, epoch, "test reset", now));
     }
 
     boolean applyVerdict(Kind kind, int node) {
         Session session = state.node(NodeId.of(node)).orElseThrow().session();
-        return decide(new ApplyLeaseVerdicts(List.of(new LeaseVerdict(session, kind)), NOW)) == 1;
+        return decide(new ApplyLeaseVerdicts(List.of(new LeaseVerdict(session, kind)), now)) == 1;
     }
 
     public void expire(int node) {
@@ -157,7 +158,7 @@ public final class SynchronousNamespace {
                 node,
                 memberOfEpoch,
                 Registrations.UNBOUNDED,
-                NOW,
+                now,
                 role,
                 BootstrapPolicy.ONCE,
                 timing,

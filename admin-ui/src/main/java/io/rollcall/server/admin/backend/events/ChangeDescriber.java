@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend.events;
 
+import io.rollcall.text.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -111,9 +112,12 @@ final class ChangeDescriber {
             return "updated its registration";
         }
         return switch (status) {
-            case "active" -> method.equals("RegisterNode") ? registration(fields) : "became active again";
+            case "active" -> method.equals("RegisterNode") ? registration(fields) : "resumed sending heartbeats";
             case "suspected" -> "was suspected (missed heartbeats)";
-            case "failed" -> "failed (lease expired)";
+            case "failed" ->
+                fields.get("failure") instanceof String failure
+                        ? "failed, and reported " + Printable.quotation(failure)
+                        : "failed (lease expired)";
             case "removed" -> method.equals("RemoveNode") ? "was deregistered" : "was dropped from the node list";
             default -> "became " + status;
         };

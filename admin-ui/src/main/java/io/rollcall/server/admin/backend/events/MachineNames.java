@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
 import com.google.common.primitives.Ints;
-import io.rollcall.server.admin.view.Issue;
+import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
@@ -23,12 +23,7 @@ public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIde
     private static final Pattern ID = Pattern.compile("\\d+");
 
     public Issue addTo(Issue issue, String namespace) {
-        return new Issue(
-                issue.severity(),
-                addTo(issue.summary(), namespace, Instant.MAX),
-                issue.since(),
-                addTo(issue.consequence(), namespace, Instant.MAX),
-                addTo(issue.remedy(), namespace, Instant.MAX));
+        return issue.withText(text -> addTo(text, namespace, Instant.MAX));
     }
 
     /** Omits the machines that enrolled after {@code time}, because their ids then belonged to other machines. */
@@ -37,11 +32,17 @@ public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIde
                 .replaceAll(id -> id.group() + suffix(id.group(), namespace, time)));
     }
 
+    /** Returns the name of the machine that had a node's ID at the given time, if it still has that ID. */
+    public Optional<String> of(String namespace, int id, Instant time) {
+        return identities
+                .apply(namespace, IdentityName.node(id))
+                .filter(identity -> identity.enrolledAt().isBefore(time))
+                .map(EnrolledIdentity::machineName);
+    }
+
     private String suffix(String digits, String namespace, Instant time) {
         return Optional.ofNullable(Ints.tryParse(digits))
-                .flatMap(id -> identities.apply(namespace, IdentityName.node(id)))
-                .filter(identity -> identity.enrolledAt().isBefore(time))
-                .map(EnrolledIdentity::machineName)
+                .flatMap(id -> of(namespace, id, time))
                 .map(name -> " (" + name + ")")
                 .orElse("");
     }

@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -80,12 +82,14 @@ public final class LastHour implements RegistryListener {
      * @param latencyMicros returns the p99 call latency of this interval, as in {@link GatewayHistory#latencyMicros}
      */
     public void sample(
+            Function<NamespaceName, Optional<ClusterHealth>> health,
             ToLongFunction<NamespaceName> heartbeats,
             ToIntFunction<NamespaceName> heartbeatAgeMillis,
             IntSupplier latencyMicros) {
         Instant now = clock.instant();
-        hours.forEach((name, hour) ->
-                hour.sample((int) heartbeats.applyAsLong(name), heartbeatAgeMillis.applyAsInt(name), now));
+        hours.forEach((name, hour) -> health.apply(name)
+                .ifPresent(cluster -> hour.sample(
+                        cluster, (int) heartbeats.applyAsLong(name), heartbeatAgeMillis.applyAsInt(name), now)));
         synchronized (latencySamples) {
             latencySamples.add(latencyMicros.getAsInt());
         }

@@ -4,6 +4,7 @@ import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * microseconds at most.
  */
 final class NamespaceHour {
-    private static final int RINGS = 7;
+    private static final int RINGS = 6;
 
     /**
      * The approximate memory usage of one instance, in bytes. Each ring buffer of samples is counted twice, because the
@@ -25,9 +26,8 @@ final class NamespaceHour {
     private final LeaderSpans leaders = new LeaderSpans();
     private final SampleRing heartbeats = new SampleRing();
     private final SampleRing heartbeatAge = new SampleRing();
-    private final SampleRing active = new SampleRing();
-    private final SampleRing suspected = new SampleRing();
-    private final SampleRing failed = new SampleRing();
+    private final SampleRing ready = new SampleRing();
+    private final SampleRing notReady = new SampleRing();
     private final SampleRing joined = new SampleRing();
     private final SampleRing left = new SampleRing();
     private NamespaceState state;
@@ -52,7 +52,7 @@ final class NamespaceHour {
 
     synchronized void committed(NamespaceState after, List<LogEntry> entries) {
         int ended = (int) entries.stream()
-                .filter(entry -> entry.change().ended().isPresent())
+                .filter(entry -> entry.change().ended().isPresent() && !isRetirement(entry.change()))
                 .count();
         leftSinceSample += ended;
         // The number of joins is the net change in the live node count, plus the number of sessions that ended. A node
@@ -60,6 +60,13 @@ final class NamespaceHour {
         joinedSinceSample += after.liveCount() - state.liveCount() + ended;
         state = after;
         addLeaders(entries);
+    }
+
+    /** The retirement of a missing member changes the record of a session that had already ended. */
+    private boolean isRetirement(Change change) {
+        return change instanceof Change.NodeRemoved removal
+                && state.endedSessions().of(removal.node()).stream().anyMatch(end -> end.incarnation()
+                        .equals(removal.ended().orElseThrow().incarnation()));
     }
 
     private void addLeaders(List<LogEntry> entries) {
@@ -76,12 +83,11 @@ final class NamespaceHour {
      * @param heartbeatAgeMillis the 99th percentile, across the namespace's nodes, of the time since each node's last
      *     heartbeat; see {@link NamespaceHistory#heartbeatAgeMillis}
      */
-    synchronized void sample(int heartbeatCount, int heartbeatAgeMillis, Instant now) {
+    synchronized void sample(ClusterHealth cluster, int heartbeatCount, int heartbeatAgeMillis, Instant now) {
         heartbeats.add(heartbeatCount);
         heartbeatAge.add(heartbeatAgeMillis);
-        active.add(state.liveCount() - state.suspected());
-        suspected.add(state.suspected());
-        failed.add(state.failed());
+        ready.add(cluster.ready());
+        notReady.add(cluster.expected() - cluster.ready());
         joined.add(joinedSinceSample);
         left.add(leftSinceSample);
         joinedSinceSample = 0;
@@ -99,9 +105,8 @@ final class NamespaceHour {
                     leaders.all(),
                     heartbeats.samples(),
                     heartbeatAge.samples(),
-                    active.samples(),
-                    suspected.samples(),
-                    failed.samples(),
+                    ready.samples(),
+                    notReady.samples(),
                     joined.samples(),
                     left.samples());
             snapshot = history;

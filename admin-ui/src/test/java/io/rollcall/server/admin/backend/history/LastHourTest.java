@@ -12,11 +12,15 @@ import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Change.LeaderChanged;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RemoveStoppedNode;
 import io.rollcall.server.registry.SynchronousNamespace;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class LastHourTest {
@@ -35,19 +39,18 @@ class LastHourTest {
         nodes.register(3, 33);
         hour.begin(ALPHA, nodes.state(), List.of());
         nodes.history().clear();
-        hour.sample(namespace -> 30, namespace -> 4_200, () -> 1_800);
+        hour.sample(health(nodes.state()), namespace -> 30, namespace -> 4_200, () -> 1_800);
         nodes.suspect(2);
         nodes.expire(3);
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(namespace -> 22, namespace -> 9_100, () -> -1);
+        hour.sample(health(nodes.state()), namespace -> 22, namespace -> 9_100, () -> -1);
 
         NamespaceHistory alpha = hour.of(ALPHA).orElseThrow();
         assertThat(alpha.heartbeats()).isEqualTo(Samples.of(30, 22));
         assertThat(alpha.heartbeatAgeMillis()).isEqualTo(Samples.of(4_200, 9_100));
         assertThat(alpha.sampledAt()).isEqualTo(START);
-        assertThat(alpha.active()).isEqualTo(Samples.of(3, 1));
-        assertThat(alpha.suspected()).isEqualTo(Samples.of(0, 1));
-        assertThat(alpha.failed()).isEqualTo(Samples.of(0, 1));
+        assertThat(alpha.ready()).isEqualTo(Samples.of(3, 1));
+        assertThat(alpha.notReady()).isEqualTo(Samples.of(0, 2));
         assertThat(hour.ofGateway().latencyMicros()).isEqualTo(Samples.of(1_800, -1));
     }
 
@@ -68,10 +71,11 @@ class LastHourTest {
         nodes.recover(1);
         nodes.expire(3);
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(health(NamespaceState.empty(START)), namespace -> 0, namespace -> 0, () -> 0);
         nodes.forget(3);
+        nodes.decide(new RemoveStoppedNode(NodeId.of(3)));
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(health(NamespaceState.empty(START)), namespace -> 0, namespace -> 0, () -> 0);
 
         assertThat(hour.of(ALPHA).orElseThrow().joined()).isEqualTo(Samples.of(2, 0));
         assertThat(hour.of(ALPHA).orElseThrow().left()).isEqualTo(Samples.of(2, 0));
@@ -91,7 +95,7 @@ class LastHourTest {
         for (int i = 1; i <= 400; i++) {
             int total = i * i;
             moveTo(START.plus(LastHour.INTERVAL.multipliedBy(i)));
-            hour.sample(namespace -> total, namespace -> 0, () -> 1);
+            hour.sample(health(NamespaceState.empty(START)), namespace -> total, namespace -> 0, () -> 1);
         }
         Samples heartbeats = hour.of(ALPHA).orElseThrow().heartbeats();
         assertThat(heartbeats.size()).isEqualTo(360);
@@ -111,7 +115,7 @@ class LastHourTest {
         // Advance the clock until the first two leadership periods are more than an hour in the past, so they are
         // dropped. The third period ended less than an hour ago and is kept.
         moveTo(START.plusSeconds(3_725));
-        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(health(NamespaceState.empty(START)), namespace -> 0, namespace -> 0, () -> 0);
         assertThat(leaders()).containsExactly("120 none@7", "130 4@8");
     }
 
@@ -154,7 +158,7 @@ class LastHourTest {
         }
         full.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
         full.begin(BETA, stateWithLeader(0, 0, START), List.of());
-        full.sample(namespace -> 1, namespace -> 0, () -> 0);
+        full.sample(health(NamespaceState.empty(START)), namespace -> 1, namespace -> 0, () -> 0);
         assertThat(full.of(ALPHA)).isPresent();
         assertThat(full.of(BETA)).isEmpty();
         assertThat(full.ofGateway().excludedNamespaces()).isOne();
@@ -194,5 +198,9 @@ class LastHourTest {
 
     private void moveTo(Instant time) {
         clock.advance(Duration.between(clock.instant(), time));
+    }
+
+    private static Function<NamespaceName, Optional<ClusterHealth>> health(NamespaceState state) {
+        return namespace -> Optional.of(new ClusterHealth(state, true));
     }
 }

@@ -80,6 +80,7 @@ public final class SessionLoop {
     private volatile boolean isJoining;
     private volatile boolean isUnready;
     private volatile boolean hasDisk;
+    private volatile RemoveNodeRequest removal = RemoveNodeRequest.getDefaultInstance();
     private volatile boolean isExclusive;
     private volatile boolean isLockedOut;
 
@@ -551,12 +552,22 @@ public final class SessionLoop {
         }
     }
 
+    /** Makes the deregistration report that the node's server has failed (H2). */
+    public void leaveAsFailed(String failure) {
+        removal = HealthCalls.failure(failure).build();
+    }
+
+    /** Makes the deregistration report that the node will not return (H1). */
+    public void leaveAsRetired() {
+        removal = RemoveNodeRequest.newBuilder().setRetire(true).build();
+    }
+
     /**
      * Deregisters the node and then closes the heartbeat stream. If the stream were closed first, the gateway would
      * suspect that the node had failed.
      */
     private void leave(long sessionToEnd) {
-        RemoveNodeRequest request = RemoveNodeRequest.newBuilder()
+        RemoveNodeRequest request = removal.toBuilder()
                 .setNodeId(nodeId)
                 .setIncarnation(sessionToEnd)
                 .build();

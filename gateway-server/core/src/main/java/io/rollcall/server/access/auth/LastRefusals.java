@@ -13,12 +13,15 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryListener;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +68,13 @@ public final class LastRefusals implements RegistryListener {
     /** Returns the node's last refusal for each kind of evidence, strongest first. */
     public Stream<LastRefusal> of(NamespaceName namespace, NodeId node) {
         return find(namespace, node);
+    }
+
+    /** Returns the nodes that have a recent refusal, other than one that any client could have caused. */
+    public Set<NodeId> nodesOf(NamespaceName namespace) {
+        return tables(namespace)
+                .map(tables -> tables.nodesAfter(clock.instant().minus(MAX_AGE)))
+                .orElse(Set.of());
     }
 
     public Optional<LastRefusal> ofJoinToken(NamespaceName namespace, String id) {
@@ -137,6 +147,18 @@ public final class LastRefusals implements RegistryListener {
             for (Map<Object, LastRefusal> table : byEvidence.values()) {
                 table.computeIfPresent(node, (id, refusal) -> refusal.stage().compareTo(stage) > 0 ? refusal : null);
             }
+        }
+
+        synchronized Set<NodeId> nodesAfter(Instant time) {
+            Set<NodeId> nodes = new HashSet<>();
+            byEvidence.forEach((evidence, table) -> table.forEach((subject, refusal) -> {
+                if (subject instanceof NodeId node
+                        && evidence != Evidence.CLAIMED
+                        && refusal.at().isAfter(time)) {
+                    nodes.add(node);
+                }
+            }));
+            return nodes;
         }
 
         synchronized List<LastRefusal> get(Object subject) {

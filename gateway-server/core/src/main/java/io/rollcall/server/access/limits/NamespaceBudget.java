@@ -65,7 +65,8 @@ public final class NamespaceBudget {
         long nodes =
                 (long) NODE_BYTES * state.nodes().size() + state.detailMemory() + METADATA_COPIES * state.detailBytes();
         long endedSessions =
-                (long) NODE_ID_BYTES * state.endedSessions().byNode().size();
+                (long) NODE_ID_BYTES * state.endedSessions().byNode().size()
+                        + state.endedSessions().departureBytes();
         setState(EMPTY_BYTES + nodes + endedSessions, prepaidFor(state.liveCount(), state.detailBytes()));
     }
 

@@ -54,7 +54,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +68,7 @@ public final class GatewayMetrics implements AutoCloseable {
     private final Alarms alarms;
     private final XdsApi xds;
     private final MultiGauge alarmGauge;
-    private final MultiGauge nodeGauge;
+    private final HealthMetrics health;
     /**
      * One counter per namespace, which counts the xDS responses that clients rejected (NACKs). This class adds and
      * removes the counters itself, because Micrometer has no equivalent of MultiGauge for counters. Guarded by
@@ -94,7 +93,8 @@ public final class GatewayMetrics implements AutoCloseable {
             TokenCache tokens,
             XdsApi xds,
             Audit audit,
-            Alarms alarms) {
+            Alarms alarms,
+            Clock clock) {
         this.registry = registry;
         this.alarms = alarms;
         this.xds = xds;
@@ -104,11 +104,7 @@ public final class GatewayMetrics implements AutoCloseable {
                                 + " 'gateway'. An alarm of a namespace has its own series while it is active. See the log or the"
                                 + " console for details.")
                 .register(meters);
-        this.nodeGauge = MultiGauge.builder("rollcall.nodes")
-                .description(
-                        "Number of listed nodes, by status: active, suspected or failed. Joining nodes and nodes that"
-                                + " are not leader-eligible are included.")
-                .register(meters);
+        this.health = new HealthMetrics(meters, registry, clock);
         this.namespaceGauges = List.of(
                 new NamespaceGauge(
                         "rollcall.connections",
@@ -138,10 +134,6 @@ public final class GatewayMetrics implements AutoCloseable {
                         "rollcall.leader.id",
                         "Node id of the namespace's current leader, or -1 if there is no leader.",
                         GatewayMetrics::leader),
-                gauge(
-                        "rollcall.leader.missing",
-                        "Whether the namespace has live members and a term, but no leader (1), or not (0).",
-                        state -> state.isLeaderMissing() ? 1 : 0),
                 new NamespaceGauge(
                         "rollcall.xds.streams",
                         "Number of open xDS streams to this gateway.",
@@ -249,17 +241,16 @@ public final class GatewayMetrics implements AutoCloseable {
     }
 
     /** Returns all metrics in Prometheus' text format. */
-    public String scrape() {
+    public synchronized String scrape() {
         namespaceGauges.forEach(NamespaceGauge::refresh);
-        nodeGauge.register(
-                registry.all().stream().flatMap(GatewayMetrics::nodeRows).toList(), true);
+        health.refresh();
         refreshNackCounters();
         alarmGauge.register(alarmRows(), true);
         Optional.ofNullable(expiry).ifPresent(ExpiryMetrics::refresh);
         return meters.scrape();
     }
 
-    private synchronized void refreshNackCounters() {
+    private void refreshNackCounters() {
         Set<NamespaceName> served =
                 registry.all().stream().map(NamespaceRegistry::name).collect(Collectors.toSet());
         nackCounters.forEach((name, counter) -> {
@@ -278,15 +269,6 @@ public final class GatewayMetrics implements AutoCloseable {
                         "Total number of xDS responses that clients have rejected (NACKs). The audit log gives the reasons.")
                 .tag("namespace", namespace.value())
                 .register(meters);
-    }
-
-    private static Stream<Row<?>> nodeRows(NamespaceRegistry namespace) {
-        NamespaceState state = namespace.state();
-        Tags tags = Tags.of("namespace", namespace.name().value());
-        return Stream.of(
-                Row.of(tags.and("status", "active"), state.liveCount() - state.suspected()),
-                Row.of(tags.and("status", "suspected"), state.suspected()),
-                Row.of(tags.and("status", "failed"), state.failed()));
     }
 
     private NamespaceGauge gauge(String name, String description, ToDoubleFunction<NamespaceState> value) {

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.text.FieldRules;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
 final class NodeFields {
     static final int MAX_REASON_LENGTH = 512;
     static final int MAX_PAGE_SIZE = 10_000;
+    private static final int MAX_FAILURE_LENGTH = 1_024;
     private static final FieldRules RULES = new FieldRules(NodeFields::invalid);
     private static final int MAX_PORT = 65535;
     private static final Pattern VERSION = Pattern.compile("[A-Za-z0-9.+_-]*");
@@ -105,6 +107,17 @@ final class NodeFields {
         }
         NodeRole role = NodeRole.of(isJoining, !isIneligible);
         return isUnready ? role.asUnready() : role;
+    }
+
+    static RemoveNode.Kind removal(String failure, boolean retires, boolean isOperator) {
+        RULES.checkText("failure", failure, 0, MAX_FAILURE_LENGTH);
+        if (failure.isEmpty() && !retires) {
+            return isOperator ? RemoveNode.Kind.EVICTION : RemoveNode.Kind.STOP;
+        } else if (isOperator || (retires && !failure.isEmpty())) {
+            throw invalid(
+                    "failure, retire: not allowed (expected: at most one of them, and only from the node itself)");
+        }
+        return retires ? RemoveNode.Kind.RETIREMENT : RemoveNode.Kind.FAILURE;
     }
 
     static long atLeast(String field, long value, long min) {

@@ -31,8 +31,11 @@ import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.ResetBootstrap;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.ClusterIssues;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
+import io.rollcall.text.Printable;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsRequest;
@@ -53,6 +56,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -74,6 +78,7 @@ public final class RegistryService {
     static final int MAX_INLINE_NODES = 1_024;
 
     private final Registry registry;
+    private final Leases leases;
     private final LeaseRenewer renewer;
     private final LeaseSettings settings;
     private final NamespaceQuotas quotas;
@@ -100,6 +105,7 @@ public final class RegistryService {
             Clock clock,
             Ticker ticker) {
         this.registry = registry;
+        this.leases = leases;
         this.renewer = renewer;
         this.settings = settings;
         this.quotas = quotas;
@@ -272,7 +278,9 @@ public final class RegistryService {
         Caller caller = CurrentCall.caller();
         boolean isOperator = caller instanceof Caller.OperatorCaller;
         NodeId id = RegistryMessages.removedId(request, isOperator);
-        RemoveNode command = new RemoveNode(id, request.getIncarnation(), isOperator, clock.instant());
+        RemoveNode.Kind kind = NodeFields.removal(request.getFailure(), request.getRetire(), isOperator);
+        String failure = Printable.line(request.getFailure(), Printable.MAX_MESSAGE_LENGTH);
+        RemoveNode command = new RemoveNode(id, request.getIncarnation(), kind, failure, clock.instant());
         Replies.send(
                 reply,
                 registry.of(caller.namespace()).submit(CurrentCall.identity(), command),
@@ -370,8 +378,29 @@ public final class RegistryService {
     }
 
     public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> reply) {
-        BootstrapPolicy policy = quotas.bootstrapPolicy(CurrentCall.caller().namespace());
-        ReadService.reply(registry, request.getNotBefore(), reply, state -> stats(state, policy), listExecutor);
+        NamespaceName name = CurrentCall.caller().namespace();
+        BootstrapPolicy policy = quotas.bootstrapPolicy(name);
+        if (!request.getWithCluster()) {
+            ReadService.reply(registry, request.getNotBefore(), reply, state -> stats(state, policy), listExecutor);
+            return;
+        }
+        NamespaceRegistry namespace = registry.of(name);
+        NamespaceState before = namespace.state();
+        ReadCost.current()
+                .chargeNodes(
+                        before.nodes().size() + before.endedSessions().byNode().size());
+        var current = ReadService.await(namespace, ReadService.revision(request.getNotBefore(), registry));
+        Replies.send(reply, current, state -> statsWithCluster(namespace, policy), listExecutor);
+    }
+
+    private GetStatsResponse statsWithCluster(NamespaceRegistry namespace, BootstrapPolicy policy) {
+        ClusterHealth cluster = ClusterHealth.of(registry, namespace);
+        NamespaceName name = namespace.name();
+        Instant now = clock.instant();
+        var issues = new ClusterIssues(name, cluster, policy, node -> leases.lastSeen(name, node, now), now);
+        return stats(cluster.state(), policy).toBuilder()
+                .setCluster(HealthMessages.of(cluster, issues.find(Set.of())))
+                .build();
     }
 
     private GetStatsResponse stats(NamespaceState state, BootstrapPolicy policy) {

@@ -24,7 +24,7 @@ public record MassFailure(Instant since, int unresponsive, int total, int overdu
     public static final int EXPIRED_PERCENT = 1;
 
     /** Returns whether enough of the live nodes are unresponsive to count as a mass failure. */
-    static boolean meetsThreshold(int unresponsive, int live) {
+    public static boolean meetsThreshold(int unresponsive, int live) {
         return unresponsive >= MIN_NODES && (long) unresponsive * 100 >= (long) live * MIN_PERCENT;
     }
 

@@ -5,6 +5,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.SessionEnd;
@@ -82,6 +83,8 @@ public final class ChangeFields {
     private void ended(SessionEnd end) {
         put("ended", lowerCaseName(end.reason()));
         put("ended_incarnation", number(end.incarnation()));
+        Departure departure = end.departure();
+        put("failure", departure == null || departure.failure().isEmpty() ? null : departure.failure());
     }
 
     private static Number number(Incarnation incarnation) {

@@ -133,7 +133,8 @@ class BootstrapSimulationTest {
                 members.get(member.id.value()).session.isCutOff = random.nextInt(4) == 0;
             } else if (kind == 16 && gateway.processes.get(member.id) == member.session) {
                 outlastPredecessors(member);
-                gateway.commit(new RemoveNode(member.id, 0, true, true, Instant.EPOCH)); // A revocation
+                gateway.commit(
+                        new RemoveNode(member.id, 0, RemoveNode.Kind.REVOCATION, "", Instant.EPOCH)); // A revocation
             } else if (kind < 31) {
                 expireIf(member, node -> true);
             } else if (kind < 33) {

@@ -1,4 +1,4 @@
-package io.rollcall.server.admin.view;
+package io.rollcall.server.registry.health;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 

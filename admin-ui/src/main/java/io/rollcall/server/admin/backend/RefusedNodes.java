@@ -1,0 +1,115 @@
+package io.rollcall.server.admin.backend;
+
+import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.access.cert.HandshakeFailure.Reason;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.health.NodeHealth;
+import io.rollcall.server.registry.health.Severity;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The nodes of one snapshot that are absent because this gateway refuses them, grouped by the cause. */
+final class RefusedNodes {
+
+    /** An administrator intends these refusals, so they matter only while the cluster waits for the node. */
+    private static final Set<Enum<?>> INTENDED = Set.of(
+            Reason.KEY_REVOKED,
+            Reason.CERTIFICATE_REVOKED,
+            Reason.CERTIFICATE_BLOCKED,
+            Refusal.CREDENTIAL_REVOKED,
+            EnrollmentRefusedException.Reason.IDENTITY_REVOKED);
+
+    private final Diagnoses diagnoses;
+    private final NamespaceName namespace;
+    private final ClusterHealth cluster;
+    private final Map<Integer, Finding> byNode = new TreeMap<>();
+
+    /** @param summary has {@code %s} in place of the nodes */
+    private record Finding(int node, String summary, Instant since) {}
+
+    /** @param refused the nodes that have a recent refusal, from which some may have recovered */
+    RefusedNodes(Diagnoses diagnoses, NamespaceName namespace, ClusterHealth cluster, Set<NodeId> refused) {
+        this.diagnoses = diagnoses;
+        this.namespace = namespace;
+        this.cluster = cluster;
+        refused.forEach(this::addRefusal);
+        cluster.notReady()
+                .filter(node -> node.reason() == NodeHealth.Reason.NO_HEARTBEATS)
+                .forEach(this::addLikelyCause);
+    }
+
+    private void addRefusal(NodeId id) {
+        Optional<Node> listed = cluster.state().node(id);
+        if (listed.filter(node -> node.status() == NodeStatus.ACTIVE).isPresent()) {
+            return;
+        }
+        Optional<Instant> absentSince = cluster.node(id.value()).map(NodeHealth::since);
+        diagnoses
+                .unresolved(namespace, id, listed)
+                .filter(refusal ->
+                        refusal.evidence() != LastRefusal.Evidence.CLAIMED) // Anyone can cause such a refusal.
+                .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
+                .map(refusal -> new Finding(
+                        id.value(),
+                        "the gateway refuses %s: " + refusal.cause().name(),
+                        absentSince.orElse(refusal.at())))
+                .ifPresent(finding -> byNode.put(id.value(), finding));
+    }
+
+    private void addLikelyCause(NodeHealth node) {
+        diagnoses
+                .views()
+                .credentials()
+                .likelyCause(namespace, NodeId.of(node.id()))
+                .map(cause -> new Finding(
+                        node.id(), "%s stopped sending heartbeats; likely cause: " + cause.label(), node.since()))
+                .ifPresent(finding -> byNode.put(node.id(), finding));
+    }
+
+    Set<Integer> ids() {
+        return byNode.keySet();
+    }
+
+    List<Issue> issues(Severity severity) {
+        return byNode.values().stream()
+                .collect(Collectors.groupingBy(Finding::summary, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(findings -> issue(severity, findings))
+                .toList();
+    }
+
+    /** The remedy is that of the first node's page, so that the two cannot disagree. */
+    private Issue issue(Severity severity, List<Finding> findings) {
+        List<Integer> ids = findings.stream().map(Finding::node).toList();
+        Optional<Problem> problem =
+                diagnoses.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
+        return new Issue(
+                severity,
+                "refused",
+                findings.get(0).summary().formatted(Issue.naming(ids)),
+                findings.stream()
+                        .map(Finding::since)
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow(),
+                "a refused node may keep running, but other nodes cannot find it; 'rollcall doctor' on its machine confirms the cause",
+                problem.map(Problem::remedy).orElse("read the node's log"),
+                "",
+                ids,
+                "");
+    }
+}

@@ -1,0 +1,75 @@
+package io.rollcall.cli;
+
+import static io.rollcall.cli.AdminCommand.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Comparator;
+import java.util.List;
+
+/** Prints the text of {@code rollcall status} from the administration API's JSON. */
+record StatusText(Output output) {
+
+    private static final int MAX_NODES = 50;
+
+    void printAll(JsonNode all) {
+        output.table(
+                List.of("NAMESPACE", "HEALTH", "READY", "RUNS", "LEADER", "SINCE", "ISSUE"),
+                all.path("namespaces").valueStream().map(StatusText::row).toList());
+        all.path("gateway_issues").forEach(this::printIssue);
+        if (all.path("namespaces").valueStream().anyMatch(cluster -> !cluster.path("issues")
+                .isEmpty())) {
+            output.note("For the reasons and the next step, run 'rollcall status NAMESPACE'.");
+        }
+    }
+
+    private static List<String> row(JsonNode cluster) {
+        JsonNode issues = cluster.path("issues");
+        return List.of(
+                text(cluster, "name"),
+                text(cluster, "health"),
+                Formats.readyCount(cluster),
+                text(cluster, "software").isEmpty() ? "-" : text(cluster, "software"),
+                text(cluster.path("leader"), "node_id"),
+                Formats.ago(issues.at("/0/since")),
+                text(issues.path(0), "summary") + (issues.size() > 1 ? " (and " + (issues.size() - 1) + " more)" : ""));
+    }
+
+    void printOne(JsonNode status, List<JsonNode> rows, boolean isAdministrator) {
+        String software = text(status, "software");
+        output.line(text(status, "namespace") + (software.isEmpty() ? "" : " (" + software + ")") + ": "
+                + text(status, "health") + ", " + Formats.readyCount(status) + " ready");
+        output.line(
+                (status.hasNonNull("leader") ? "leader: node " + text(status.path("leader"), "node_id") : "no leader")
+                        + ", term " + text(status, "term") + "; epoch " + text(status, "epoch") + ", bootstrap "
+                        + text(status, "bootstrap") + ", bootstrap policy " + text(status, "bootstrap_policy"));
+        List<JsonNode> nodes = rows.stream()
+                .filter(node -> node.has("address"))
+                .sorted(Comparator.comparing(node -> !node.hasNonNull("since")))
+                .toList();
+        if (!nodes.isEmpty()) {
+            output.line("");
+            NodeTable.print(output, nodes.stream().limit(MAX_NODES).toList(), isAdministrator, true);
+        }
+        if (nodes.size() > MAX_NODES) {
+            output.line("and " + (nodes.size() - MAX_NODES) + " more, which 'rollcall node list' shows");
+        }
+        status.path("issues").forEach(this::printIssue);
+    }
+
+    private void printIssue(JsonNode issue) {
+        output.line("");
+        output.line(text(issue, "severity") + ": " + text(issue, "summary") + ", " + Formats.ago(issue.path("since")));
+        printDetail(
+                "message",
+                Formats.quotation(issue, "node " + issue.at("/nodes/0").asInt() + " reports "));
+        printDetail("effect", text(issue, "consequence"));
+        printDetail("next step", text(issue, "remedy"));
+        printDetail("last resort", text(issue, "last_resort"));
+    }
+
+    private void printDetail(String label, String text) {
+        if (!text.isEmpty()) {
+            output.line("  %-13s%s".formatted(label + ":", text));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.rollcall.server.registry;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node's last session ended, as far as the cluster's health depends on it (H1). The record is part of the node's
+ * latest {@link SessionEnd}, so it outlasts {@code failed-retention} and a restart of the gateway.
+ *
+ * @param since the wall-clock time at which the node stopped serving, which a restart loop does not advance
+ * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
+ * @param software see {@link NodeDetails#software}
+ * @param failure the node's own text if the kind is {@code FAILED}, and otherwise empty
+ */
+public record Departure(
+        Kind kind, long epoch, Instant since, boolean hasDisk, String address, String software, String failure) {
+
+    /** A server that fails again within this time after its start is in a restart loop. */
+    private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
+
+    private static final int OVERHEAD_BYTES = 200;
+
+    /** The names of the constants are stored. */
+    public enum Kind {
+        /** The node deregistered, or was evicted or replaced. */
+        STOPPED,
+        /** The node's lease expired. */
+        SILENT,
+        /** The node reported a failure. */
+        FAILED,
+        /** The node has left permanently. */
+        RETIRED
+    }
+
+    /** Returns the record for a session that ends now, or null if the cluster's health cannot depend on it. */
+    static @Nullable Departure of(NamespaceState state, Node node, Kind kind, String failure, Instant now) {
+        Bootstrap bootstrap = state.bootstrap();
+        boolean isMember = node.role().isMember() && node.epoch() == bootstrap.epoch();
+        Optional<Departure> previous = state.endedSessions().departureOf(node.id());
+        boolean isStillMissing =
+                !isMember && previous.filter(it -> it.isMissingFrom(bootstrap)).isPresent();
+        boolean hasDisk =
+                kind != Kind.RETIRED && (isStillMissing || (isMember && bootstrap.hasDisks() && !node.isLegacy()));
+        if (!hasDisk && (kind == Kind.STOPPED || kind == Kind.RETIRED)) {
+            // A member that finishes after others have failed shows that those failures did not stop the cluster.
+            boolean hasOutlivedOthers =
+                    isMember && node.status() == NodeStatus.ACTIVE && state.failed() + state.suspected() > 0;
+            return hasOutlivedOthers ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, false, "", "", "") : null;
+        }
+        boolean isRestartLoop = kind == Kind.FAILED
+                && previous.filter(it -> it.kind == Kind.FAILED).isPresent()
+                && node.joinedAt().plus(MIN_STABLE_RUN).isAfter(now);
+        Instant since = node.status() == NodeStatus.ACTIVE && !node.role().isUnready() ? now : node.statusSince();
+        if (isStillMissing || isRestartLoop) {
+            since = previous.orElseThrow().since;
+        }
+        NodeDetails details = node.details();
+        return new Departure(kind, bootstrap.epoch(), since, hasDisk, details.address(), details.software(), failure);
+    }
+
+    /** Returns whether the cluster waits for this node until it is a member again, or an operator retires it. */
+    public boolean isMissingFrom(Bootstrap bootstrap) {
+        return hasDisk && epoch == bootstrap.epoch();
+    }
+
+    /** Returns the record of the stopped node that is about to form the cluster again in a new epoch (S4). */
+    Departure recoveringIn(long newEpoch) {
+        return new Departure(Kind.STOPPED, newEpoch, since, true, address, software, "");
+    }
+
+    int estimatedBytes() {
+        return OVERHEAD_BYTES + address.length() + Character.BYTES * failure.length();
+    }
+}

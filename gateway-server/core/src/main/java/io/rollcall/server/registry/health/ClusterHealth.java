@@ -1,0 +1,270 @@
+package io.rollcall.server.registry.health;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.process.NodeState;
+import io.rollcall.process.SupervisorStatus;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Departure;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.leader.LeaderConflict;
+import java.lang.ref.SoftReference;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of a cluster and the states of its nodes, in one snapshot of a namespace (H1). The console, the command
+ * line, the APIs and the metrics all show this result. Immutable.
+ *
+ * <p>The <em>members</em> are the leader-eligible nodes, including the missing ones that have a disk. Other nodes are
+ * counted too, but decide whether the cluster is down only if it has no members.
+ */
+public final class ClusterHealth {
+
+    private final NamespaceState state;
+    private final boolean isCurrent;
+
+    /** By node ID. */
+    private final Map<Integer, NodeHealth> notReady = new TreeMap<>();
+
+    /** The nodes that are expected, but not ready. */
+    private final List<NodeHealth> awaited = new ArrayList<>();
+
+    private final int[] counts = new int[NodeState.values().length];
+    private final List<NodeHealth> awaitedMembers = new ArrayList<>();
+    private final long readyMembers;
+    private final Health health;
+    private final Optional<Instant> since;
+    private String software;
+
+    /** The reference is soft, so that a result which nobody requests again does not keep an old snapshot in memory. */
+    private static final class LastResult {
+        private volatile SoftReference<@Nullable ClusterHealth> result = new SoftReference<>(null);
+    }
+
+    /** Returns the namespace's present health. Scans the namespace only if it has changed since the last call. */
+    @SuppressWarnings("ReferenceEquality") // Snapshots are compared by identity.
+    public static ClusterHealth of(Registry registry, NamespaceRegistry namespace) {
+        // No node is suspected or fails while the store is unwritable (T4).
+        boolean isCurrent =
+                registry.freshness().age().isZero() && registry.storeHealth().isWritable();
+        NamespaceState state = namespace.state();
+        LastResult last = namespace.runtime().get(LastResult.class, LastResult::new);
+        ClusterHealth result = last.result.get();
+        if (result == null || result.state != state || result.isCurrent != isCurrent) {
+            result = new ClusterHealth(state, isCurrent);
+            last.result = new SoftReference<>(result);
+        }
+        return result;
+    }
+
+    /** Scans the nodes and the ended sessions. The health is unknown unless the snapshot {@code isCurrent}. */
+    public ClusterHealth(NamespaceState state, boolean isCurrent) {
+        this.state = state;
+        this.isCurrent = isCurrent;
+        readyMembers = state.activeMembers().count();
+        software = state.nodes().values().stream()
+                .max(Comparator.comparing(node -> node.role().isLeaderEligible()))
+                .map(node -> node.details().software())
+                .orElse("");
+        Instant lastRetirement = addMissingMembers();
+        boolean hasMissingDisk = !awaitedMembers.isEmpty();
+        state.nodes().values().forEach(this::addListed);
+        if (readyMembers == 0 && !hasMissingDisk && hasFinishedAt(lastRetirement)) {
+            awaitedMembers.clear();
+        }
+        awaited.addAll(awaitedMembers);
+        awaited.sort(Comparator.comparing(NodeHealth::id));
+        health = isCurrent ? decide() : Health.UNKNOWN;
+        since = isCurrent ? faultTimes().min(Comparator.naturalOrder()) : Optional.empty();
+    }
+
+    /** Adds the members with a disk that hold no lease. Returns when the last member left permanently. */
+    private Instant addMissingMembers() {
+        Instant lastRetirement = Instant.MIN;
+        for (NodeId id : state.endedSessions().byNode().keySet()) {
+            Departure departure = state.endedSessions().departureOf(id).orElse(null);
+            if (departure == null) {
+                continue;
+            }
+            // A listed service with a member's credentials does not take that member's place.
+            boolean hasReturned = state.live(id)
+                    .filter(node -> node.role().isLeaderEligible())
+                    .isPresent();
+            if (departure.isMissingFrom(state.bootstrap()) && !hasReturned) {
+                awaitedMembers.add(add(NodeHealth.of(id, departure)));
+                software = departure.software().isEmpty() ? software : departure.software();
+            } else if (departure.kind() == Departure.Kind.RETIRED) {
+                lastRetirement = Comparators.max(lastRetirement, departure.since());
+            }
+        }
+        return lastRetirement;
+    }
+
+    private void addListed(Node node) {
+        if (notReady.containsKey(node.id().value())) {
+            return;
+        }
+        if (NodeHealth.stateOf(node, state) == NodeState.READY) {
+            counts[NodeState.READY.ordinal()]++;
+            return;
+        }
+        NodeHealth found = add(NodeHealth.of(node, state, readyMembers > 0));
+        boolean isFromEarlierCluster = !node.isLive()
+                && node.role().isMember()
+                && node.epoch() != state.bootstrap().epoch();
+        if (!isFromEarlierCluster) {
+            (node.role().isLeaderEligible() ? awaitedMembers : awaited).add(found);
+        }
+    }
+
+    private NodeHealth add(NodeHealth node) {
+        counts[node.state().ordinal()]++;
+        notReady.put(node.id(), node);
+        return node;
+    }
+
+    /** A job that lost some workers, and whose other workers have left since, has finished rather than failed. */
+    private boolean hasFinishedAt(Instant lastRetirement) {
+        return awaitedMembers.stream()
+                .allMatch(node -> node.reason() == NodeHealth.Reason.NO_HEARTBEATS
+                        && node.since().isBefore(lastRetirement));
+    }
+
+    private Health decide() {
+        if (expected() == 0) {
+            return Health.EMPTY;
+        } else if (faultTimes().findAny().isEmpty()) {
+            return awaited.isEmpty() ? Health.HEALTHY : Health.FORMING;
+        }
+        boolean isServing = awaitedMembers.isEmpty() ? ready() > 0 : readyMembers > 0;
+        return isServing && !hasLostQuorum() ? Health.DEGRADED : Health.DOWN;
+    }
+
+    /** Returns when each of the present faults began. */
+    private Stream<Instant> faultTimes() {
+        Stream.Builder<Instant> times = Stream.builder();
+        awaited.stream()
+                .filter(node -> node.reason().isFault())
+                .map(NodeHealth::since)
+                .forEach(times);
+        Optional.ofNullable(state.leader().conflict())
+                .map(LeaderConflict::since)
+                .ifPresent(times);
+        if (isLeaderMissing()) {
+            times.add(state.leader().since());
+        }
+        return times.build();
+    }
+
+    /** Returns whether ready members have lost their leader. A cluster that reports no terms may not need one. */
+    public boolean isLeaderMissing() {
+        return readyMembers > 0 && state.leader().term() > 0 && state.leader().leader() == null;
+    }
+
+    /**
+     * A supervised server without a quorum fails its check. Other Raft members stay ready, so only the leader shows
+     * their quorum. While a minority is away, the leader may be among them, and may only have lost the gateway.
+     */
+    private boolean hasLostQuorum() {
+        long away =
+                awaitedMembers.stream().filter(node -> node.reason().isFault()).count();
+        return state.bootstrap().hasDisks()
+                && state.leader().term() > 0
+                && readyMembers > 0
+                && (away == 0 || away >= readyMembers)
+                && state.leaderNode()
+                        .filter(node -> node.status() == NodeStatus.ACTIVE)
+                        .isEmpty()
+                && state.activeMembers()
+                        .noneMatch(node -> node.details().metadata().containsKey(SupervisorStatus.ROLE_KEY));
+    }
+
+    /** Returns the snapshot that this result describes. */
+    public NamespaceState state() {
+        return state;
+    }
+
+    public Health health() {
+        return health;
+    }
+
+    /**
+     * Returns when the oldest present fault began, or empty unless the cluster is down or degraded. During a rolling
+     * restart, the time advances with each member.
+     */
+    public Optional<Instant> since() {
+        return since;
+    }
+
+    public int ready() {
+        return count(NodeState.READY);
+    }
+
+    /** Returns how many nodes should be ready. That excludes the failed members of a cluster that has ended. */
+    public int expected() {
+        return ready() + awaited.size();
+    }
+
+    /** Returns the number of listed nodes and missing members. */
+    public int total() {
+        return ready() + notReady.size();
+    }
+
+    public int count(NodeState nodeState) {
+        return counts[nodeState.ordinal()];
+    }
+
+    /** Returns the total and the count of each state, by the names that the APIs use. */
+    public Map<String, Integer> counts() {
+        Map<String, Integer> byName = new LinkedHashMap<>(Map.of("total", total()));
+        Stream.of(NodeState.values()).forEach(nodeState -> byName.put(nodeState.label(), count(nodeState)));
+        return byName;
+    }
+
+    /** Returns what the members run, such as "etcd", or an empty string. */
+    public String software() {
+        return software;
+    }
+
+    /** Returns a listed node or a missing member. */
+    public Optional<NodeHealth> node(int id) {
+        return Optional.ofNullable(notReady.get(id))
+                .or(() -> state.node(NodeId.of(id)).map(node -> NodeHealth.of(node, state, true)));
+    }
+
+    /** Returns the listed nodes and the missing members, ordered by ID. */
+    public Stream<NodeHealth> nodes() {
+        Stream<NodeHealth> ready = state.nodes().values().stream()
+                .filter(node -> !notReady.containsKey(node.id().value()))
+                .map(node -> NodeHealth.of(node, state, true));
+        return notReady.isEmpty()
+                ? ready
+                : Stream.concat(ready, notReady()).sorted(Comparator.comparing(NodeHealth::id));
+    }
+
+    /** Returns the listed nodes and missing members that are not ready, ordered by ID. */
+    public Stream<NodeHealth> notReady() {
+        return notReady.values().stream();
+    }
+
+    /** Returns the expected nodes that are not ready, ordered by ID. */
+    Stream<NodeHealth> awaited() {
+        return awaited.stream();
+    }
+
+    Stream<NodeHealth> awaitedMembers() {
+        return awaitedMembers.stream();
+    }
+}

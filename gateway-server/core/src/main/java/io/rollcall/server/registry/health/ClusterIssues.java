@@ -1,0 +1,241 @@
+package io.rollcall.server.registry.health;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.EpochWait;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.health.NodeHealth.Reason;
+import io.rollcall.server.registry.leader.LeaderConflict;
+import io.rollcall.server.registry.leader.LeaderRegister;
+import io.rollcall.server.registry.liveness.MassFailure;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Explains why a cluster is not healthy, with one issue per cause. What follows from another cause is omitted: a
+ * member that is unready because the others have crashed has no issue of its own.
+ *
+ * @param lastSeen returns the time of a node's last heartbeat
+ */
+public record ClusterIssues(
+        NamespaceName namespace,
+        ClusterHealth cluster,
+        BootstrapPolicy policy,
+        Function<Node, Instant> lastSeen,
+        Instant now) {
+
+    /** How long a node may take for a normal step of joining before that is an issue. */
+    private static final Duration SLOW_JOIN = Duration.ofMinutes(5);
+
+    private static final Set<Reason> ABSENCES = Set.of(Reason.SERVER_FAILED, Reason.NO_HEARTBEATS, Reason.STOPPED);
+    private static final String READ_LOG = "read the log on that machine (with systemd: journalctl -u 'rollcall-*')";
+
+    /** @param explained the IDs of the nodes for whose absence the caller knows a more specific cause */
+    public List<Issue> find(Set<Integer> explained) {
+        Map<Reason, List<NodeHealth>> byReason = cluster.awaited()
+                .filter(node -> !explained.contains(node.id()))
+                .collect(Collectors.groupingBy(NodeHealth::reason, TreeMap::new, Collectors.toList()));
+        boolean isMemberAway = cluster.awaitedMembers().anyMatch(node -> ABSENCES.contains(node.reason()));
+        List<Issue> issues = new ArrayList<>();
+        Optional.ofNullable(cluster.state().leader().conflict())
+                .map(this::ofConflict)
+                .ifPresent(issues::add);
+        Optional<Issue> wait = ofWaitForEpoch(byReason);
+        if (wait.isPresent()) {
+            issues.add(wait.get());
+            byReason.keySet().removeAll(Set.of(Reason.NO_HEARTBEATS, Reason.NO_READY_MEMBER));
+        }
+        if (isMemberAway && cluster.health() == Health.DOWN) {
+            byReason.keySet().retainAll(ABSENCES);
+        }
+        byReason.remove(Reason.WAITING_FOR_THE_BOOTSTRAP);
+        byReason.forEach((reason, nodes) -> {
+            if (reason.isFault() || earliest(nodes).plus(SLOW_JOIN).isBefore(now)) {
+                issues.add(of(reason, nodes));
+            }
+        });
+        if (cluster.isLeaderMissing()
+                && cluster.awaitedMembers().noneMatch(node -> node.reason().isFault())) {
+            issues.add(ofMissingLeader());
+        }
+        return issues;
+    }
+
+    private Issue of(Reason reason, List<NodeHealth> nodes) {
+        List<Integer> ids = nodes.stream().map(NodeHealth::id).toList();
+        String subject = Issue.naming(ids);
+        String summary =
+                switch (reason) {
+                    case SERVER_FAILED -> "the server failed on " + subject;
+                    case NO_HEARTBEATS -> subject + " stopped sending heartbeats";
+                    case STOPPED -> subject + " went offline";
+                    case CANNOT_START -> subject + " cannot start the server";
+                    case CANNOT_SERVE -> subject + " cannot serve";
+                    case NO_READY_MEMBER -> subject + " cannot find a ready member to join";
+                    default ->
+                        subject
+                                + (ids.size() == 1 ? " is" : " are")
+                                + (reason == Reason.REJOINING ? " rejoining" : " still joining");
+                };
+        return new Issue(
+                severity(),
+                reason.code(),
+                summary,
+                earliest(nodes),
+                consequence(reason, ids.size()),
+                remedy(reason),
+                lastResort(reason, ids),
+                ids,
+                nodes.get(0).message());
+    }
+
+    /** Returns the severity of an issue about expected nodes. */
+    public Severity severity() {
+        return cluster.health() == Health.DOWN ? Severity.PROBLEM : Severity.WARNING;
+    }
+
+    private String consequence(Reason reason, int nodes) {
+        if (reason != Reason.NO_HEARTBEATS) {
+            return cluster.health() == Health.DOWN
+                    ? "the cluster cannot serve its clients"
+                    : "the cluster has fewer nodes than it should";
+        }
+        return "a silent node may only have lost the gateway, but other nodes no longer find it once its lease expires"
+                + (MassFailure.meetsThreshold(nodes, cluster.expected())
+                        ? "; so many are silent that only 1% of the nodes expire at a time"
+                        : "");
+    }
+
+    /** Restarting members that have only lost the gateway would destroy the data of an in-memory cluster. */
+    private static String remedy(Reason reason) {
+        return switch (reason) {
+            case SERVER_FAILED -> READ_LOG + ", correct the cause, and start the service if it has stopped";
+            case NO_HEARTBEATS ->
+                "check the machine and its network path to the gateway; start a node only if it has stopped, because running nodes reconnect";
+            case STOPPED -> "start the node with its data; if it does not start, " + READ_LOG;
+            case CANNOT_START, NO_READY_MEMBER ->
+                "start all members that have the cluster's data; if they are running, " + READ_LOG;
+            default -> "check that the members can reach each other, and " + READ_LOG;
+        };
+    }
+
+    private String lastResort(Reason reason, List<Integer> ids) {
+        boolean hasDisk = cluster.state().bootstrap().hasDisks()
+                && cluster.awaitedMembers().anyMatch(node -> node.id() == ids.get(0));
+        if (hasDisk && cluster.health() == Health.DOWN) {
+            return "do not reset the cluster, which would give up its data; if members that use 'rollcall run' cannot return, read 'rollcall volume recover --help',"
+                    + " which gives up the writes that the chosen member lacks";
+        } else if (!ABSENCES.contains(reason)) {
+            return "";
+        } else if (hasDisk) {
+            return "if the machine or its disk is lost, start an empty replacement with the same node ID; to retire the member instead,"
+                    + " delete it from the cluster's own membership, and then revoke or remove the node, which ends an enrolled machine's access";
+        }
+        return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + ids.get(0)
+                + "', which stops it if it is still running";
+    }
+
+    /** Describes nodes without a disk that wait for a bootstrap node or for members that are suspected or gone (B4). */
+    private Optional<Issue> ofWaitForEpoch(Map<Reason, List<NodeHealth>> byReason) {
+        NamespaceState state = cluster.state();
+        boolean isCreatorSilent = state.joiningBootstrapNode()
+                .filter(node -> node.status() == NodeStatus.SUSPECTED)
+                .isPresent();
+        List<NodeHealth> waiting =
+                byReason.get(isCreatorSilent ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER);
+        if (waiting == null || state.bootstrap().hasDisks()) {
+            return Optional.empty();
+        }
+        return EpochWait.in(state, policy)
+                .map(wait -> new Issue(
+                        severity(),
+                        Reason.NO_READY_MEMBER.code(),
+                        "joining nodes are waiting for " + wait.waitingFor(),
+                        earliest(waiting),
+                        outlook(wait, Collections.min(waiting, Comparator.comparing(NodeHealth::since))),
+                        "check whether the awaited nodes are still running, and restore their connection to the gateway"
+                                + (policy == BootstrapPolicy.ONCE && !isCreatorSilent
+                                        ? "; if the cluster keeps its state only in memory, set its bootstrap policy to when-empty"
+                                        : ""),
+                        wait.remedy(namespace, state.bootstrap()),
+                        waiting.stream().map(NodeHealth::id).toList(),
+                        ""));
+    }
+
+    /** States when the wait ends without an operator. */
+    private String outlook(EpochWait wait, NodeHealth longestWaiting) {
+        Node holder = wait.leaseHolder();
+        if (holder != null) {
+            return "without a heartbeat, that node's lease expires in " + secondsLeft(holder, lastSeen.apply(holder))
+                    + " s";
+        }
+        if (wait.kind() == EpochWait.Kind.RESET) {
+            return "the wait ends when a member that has the cluster's data returns";
+        }
+        // This is a lower bound, because only the node knows whether its connection has been interrupted.
+        Node node = cluster.state().node(NodeId.of(longestWaiting.id())).orElseThrow();
+        long left = secondsLeft(node, node.joinedAt());
+        return "a new cluster starts " + (left > 0 ? "in " + left + " s at the earliest, and " : "")
+                + "only if no expired member accepts a connection from a waiting node";
+    }
+
+    private long secondsLeft(Node node, Instant since) {
+        Duration left = Duration.between(now, since.plus(node.timing().nodeTimeout()));
+        return Math.max(0, Math.round(left.toMillis() / 1000.0));
+    }
+
+    private Issue ofConflict(LeaderConflict conflict) {
+        LeaderRegister leader = cluster.state().leader();
+        if (conflict.term() == 0) {
+            return new Issue(
+                    Severity.PROBLEM,
+                    "leader_conflict",
+                    "nodes " + leader.incumbent() + " and " + conflict.claimant()
+                            + " both keep reporting themselves as the leader",
+                    conflict.since(),
+                    "the cluster has probably split; the gateway lists node " + leader.incumbent() + " as the leader",
+                    "check the network between these nodes; the conflict clears when one node stops reporting itself",
+                    "if the two sides do not merge, restart one of them, which loses what only that side holds in memory",
+                    List.of(),
+                    "");
+        }
+        return new Issue(
+                Severity.PROBLEM,
+                "leader_conflict",
+                "node " + conflict.claimant() + " was reported as a second leader of term " + conflict.term(),
+                conflict.since(),
+                "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
+                "compare the logs of both nodes; two clusters may have formed, or a node may have lost its Raft state and voted twice");
+    }
+
+    private Issue ofMissingLeader() {
+        LeaderRegister leader = cluster.state().leader();
+        return new Issue(
+                severity(),
+                "no_leader",
+                "the cluster has had no leader since term " + leader.term(),
+                leader.since(),
+                "clients that look up the leader get an empty result",
+                "if no leader is elected within a few seconds, check the nodes' logs, and that they can reach each other; if the term is wrong, clear the leader");
+    }
+
+    private static Instant earliest(List<NodeHealth> nodes) {
+        return nodes.stream()
+                .map(NodeHealth::since)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+}

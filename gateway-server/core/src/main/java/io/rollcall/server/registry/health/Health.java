@@ -1,0 +1,24 @@
+package io.rollcall.server.registry.health;
+
+import java.util.Locale;
+
+/** The health of a namespace's cluster, worst first. {@link ClusterHealth} has the rules. */
+public enum Health {
+    /** The cluster should be running, but cannot serve. */
+    DOWN,
+    /** The cluster serves, but a node or the leader is missing, or two nodes claim to lead. */
+    DEGRADED,
+    /** This gateway's state may be outdated, so it reports none of the other values (H3). */
+    UNKNOWN,
+    /** Nothing is wrong, but nodes are joining for the first time. */
+    FORMING,
+    /** Every expected node is ready. */
+    HEALTHY,
+    /** No node is expected. */
+    EMPTY;
+
+    /** Returns the name in lower case. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

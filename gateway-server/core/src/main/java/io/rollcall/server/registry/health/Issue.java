@@ -1,0 +1,65 @@
+package io.rollcall.server.registry.health;
+
+import com.google.common.base.Joiner;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * One cause that needs an administrator's attention. The texts are clauses without a final period.
+ *
+ * @param cause a code: a node's {@linkplain NodeHealth.Reason#code reason}, an alarm's type, or another fixed word
+ * @param since the time at which the issue began
+ * @param consequence how the issue affects the cluster or the gateway
+ * @param remedy the next step, which destroys nothing
+ * @param lastResort what to do if the remedy cannot work, and what that destroys; or empty
+ * @param nodes the IDs of the first few affected nodes
+ * @param message the first node's own text, or empty. Show it only as a quotation from that node
+ */
+public record Issue(
+        Severity severity,
+        String cause,
+        String summary,
+        Instant since,
+        String consequence,
+        String remedy,
+        String lastResort,
+        List<Integer> nodes,
+        String message) {
+
+    private static final int MAX_NODES = 3;
+
+    public Issue {
+        nodes = nodes.stream().limit(MAX_NODES).toList();
+    }
+
+    /** Creates an issue that concerns no particular node. */
+    public Issue(Severity severity, String cause, String summary, Instant since, String consequence, String remedy) {
+        this(severity, cause, summary, since, consequence, remedy, "", List.of(), "");
+    }
+
+    /** Returns "node 3", "nodes 1, 2 and 3" or "40 nodes". */
+    public static String naming(List<Integer> ids) {
+        if (ids.size() > MAX_NODES) {
+            return ids.size() + " nodes";
+        }
+        int last = ids.size() - 1;
+        return last == 0
+                ? "node " + ids.get(0)
+                : "nodes " + Joiner.on(", ").join(ids.subList(0, last)) + " and " + ids.get(last);
+    }
+
+    /** Returns a copy in which the gateway's own description is rewritten. */
+    public Issue withText(UnaryOperator<String> rewrite) {
+        return new Issue(
+                severity,
+                cause,
+                rewrite.apply(summary),
+                since,
+                rewrite.apply(consequence),
+                rewrite.apply(remedy),
+                lastResort,
+                nodes,
+                message);
+    }
+}

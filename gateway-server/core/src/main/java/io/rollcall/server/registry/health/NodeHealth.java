@@ -1,0 +1,126 @@
+package io.rollcall.server.registry.health;
+
+import io.rollcall.process.NodeState;
+import io.rollcall.process.SupervisorStatus;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.Departure;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The state of one node, and the reason for it.
+ *
+ * @param since the wall-clock time since which the node has not been ready. It has no meaning for a ready node
+ * @param address the node's last address
+ * @param message the node's own, bounded explanation, or empty. Show it only as a quotation
+ */
+public record NodeHealth(int id, NodeState state, Reason reason, Instant since, String address, String message) {
+
+    /** Why a node is not ready. */
+    public enum Reason {
+        NONE,
+        CREATING_THE_CLUSTER,
+        WAITING_FOR_THE_BOOTSTRAP,
+        STARTING,
+        EARLIER_EPOCH,
+        // The remaining reasons are faults.
+        SERVER_FAILED,
+        NO_HEARTBEATS,
+        STOPPED,
+        CANNOT_START,
+        CANNOT_SERVE,
+        REJOINING,
+        NO_READY_MEMBER;
+
+        /** Returns the name in lower case, or an empty string for a ready node. */
+        public String code() {
+            return this == NONE ? "" : name().toLowerCase(Locale.ROOT);
+        }
+
+        public String label() {
+            return code().replace('_', ' ');
+        }
+
+        /** Returns whether the reason is more than a normal step of joining. */
+        boolean isFault() {
+            return compareTo(SERVER_FAILED) >= 0;
+        }
+    }
+
+    static NodeState stateOf(Node node, NamespaceState namespace) {
+        return NodeState.of(node.status().wireName(), node.role().isUnready(), !namespace.isReady(node));
+    }
+
+    /** Describes a node that holds no lease. */
+    static NodeHealth of(NodeId id, Departure departure) {
+        Reason reason =
+                switch (departure.kind()) {
+                    case FAILED -> Reason.SERVER_FAILED;
+                    case SILENT -> Reason.NO_HEARTBEATS;
+                    case STOPPED, RETIRED -> Reason.STOPPED;
+                };
+        NodeState state = reason == Reason.STOPPED ? NodeState.OFFLINE : NodeState.FAILED;
+        return new NodeHealth(id.value(), state, reason, departure.since(), departure.address(), departure.failure());
+    }
+
+    /** Describes a listed node. */
+    static NodeHealth of(Node node, NamespaceState namespace, boolean hasReadyMember) {
+        NodeState state = stateOf(node, namespace);
+        if (state == NodeState.READY) {
+            return new NodeHealth(
+                    node.id().value(),
+                    state,
+                    Reason.NONE,
+                    node.statusSince(),
+                    node.details().address(),
+                    "");
+        }
+        Optional<Departure> last = namespace.endedSessions().departureOf(node.id());
+        if (state == NodeState.FAILED && last.isPresent()) {
+            return of(node.id(), last.get());
+        }
+        Optional<Departure> unresolved = last.filter(it -> node.role().isJoining()
+                && (it.kind() == Departure.Kind.FAILED || it.isMissingFrom(namespace.bootstrap())));
+        SupervisorStatus status = SupervisorStatus.of(node.details().metadata());
+        String message = status.message();
+        Reason reason;
+        if (node.status() != NodeStatus.ACTIVE) {
+            reason = Reason.NO_HEARTBEATS;
+            message = "";
+        } else if (!status.waitingFor().isEmpty()) {
+            reason = Reason.CANNOT_START;
+        } else if (state == NodeState.UNREADY) {
+            reason = Reason.CANNOT_SERVE;
+        } else if (unresolved.isEmpty()) {
+            reason = stepOf(node, namespace, hasReadyMember);
+        } else if (message.isEmpty() && unresolved.get().kind() == Departure.Kind.FAILED) {
+            reason = Reason.SERVER_FAILED; // The reason stays the same throughout a restart loop.
+            message = unresolved.get().failure();
+        } else {
+            reason = Reason.REJOINING;
+        }
+        Instant since = unresolved.map(Departure::since).orElse(node.statusSince());
+        return new NodeHealth(
+                node.id().value(), state, reason, since, node.details().address(), message);
+    }
+
+    /** Returns what a node that joins for the first time is waiting for (B3, B4, B5). */
+    private static Reason stepOf(Node node, NamespaceState namespace, boolean hasReadyMember) {
+        Bootstrap bootstrap = namespace.bootstrap();
+        if (!node.role().isLeaderEligible()) {
+            return Reason.STARTING;
+        } else if (node.epoch() != bootstrap.epoch()) {
+            return Reason.EARLIER_EPOCH;
+        } else if (bootstrap.confirmed()) {
+            return hasReadyMember ? Reason.STARTING : Reason.NO_READY_MEMBER;
+        }
+        return node.session().equals(bootstrap.bootstrapNode())
+                ? Reason.CREATING_THE_CLUSTER
+                : Reason.WAITING_FOR_THE_BOOTSTRAP;
+    }
+}

@@ -1,0 +1,240 @@
+package io.rollcall.server.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import io.rollcall.process.SupervisorStatus;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.ClusterIssues;
+import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.Issue;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Plays histories through the registry's commands. A step such as "crash 1 2" takes one second for each node. */
+class ClusterHealthTest {
+
+    private final SynchronousNamespace alpha = new SynchronousNamespace();
+    private final Map<Integer, Long> sessions = new HashMap<>();
+    private Map<String, String> metadata = Map.of();
+    private long lastSession;
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            wait 1                                                  | empty 0/0    |
+            join 1 2                                                | forming 0/2  |
+            join 1 2, wait 400                                      | forming 0/2  | creating_the_cluster
+            join 1 2, suspect 1                                     | down 0/2     | no_ready_member
+            join 1, crash 1                                         | down 0/1     | server_failed
+            join 1, crash 1, join 1                                 | down 0/1     | server_failed
+            etcd 3                                                  | healthy 3/3  |
+            etcd 3, join 4                                          | forming 3/4  |
+            etcd 3, join 4, stop 4                                  | healthy 3/3  |
+            etcd 3, crash 1                                         | degraded 2/3 | server_failed
+            etcd 3, crash 1 2 3, forget 1 2 3                       | down 0/3     | server_failed
+            etcd 3, crash 1 2 3, service 9                          | down 1/4     | server_failed
+            etcd 3, stop 1 2 3, service 1                           | down 0/3     | stopped
+            etcd 3, stop 3, service 3, stop 3                       | degraded 2/3 | stopped
+            etcd 3, expire 1 2                                      | degraded 1/3 | no_heartbeats
+            etcd 3, expire 1 2, unready 3                           | down 0/3     | no_heartbeats
+            etcd 3, unready 1 2 3                                   | down 0/3     | cannot_serve
+            etcd 3, unready 1                                       | degraded 2/3 | cannot_serve
+            etcd 3, crash 2, stop 3                                 | degraded 1/3 | server_failed stopped
+            etcd 3, stop 3, join 3                                  | degraded 2/3 | rejoining
+            etcd 3, suspect 3, join 3, stop 3                       | degraded 2/3 | stopped
+            etcd 3, crash 3, join 3, ready 3                        | healthy 3/3  |
+            etcd 3, evict 3                                         | degraded 2/3 | stopped
+            etcd 3, expire 3, evict 3                               | degraded 2/3 | no_heartbeats
+            etcd 3, expire 3, forget 3, remove 3                    | healthy 2/2  |
+            etcd 3, stop 3, revoke 3                                | healthy 2/2  |
+            etcd 3, revoke 3                                        | healthy 2/2  |
+            etcd 3, crash 1 2 3, reset 1                            | empty 0/0    |
+            etcd 3, stop 1 2 3, force 2                             | down 0/1     | stopped
+            etcd 3, stop 1 2 3, force 2, join 2, ready 2            | healthy 1/1  |
+            etcd 3, legacy 7, stop 7                                | healthy 3/3  |
+            ratis 3, stop 1                                         | degraded 2/3 | stopped
+            ratis 3, suspect 1 2                                    | down 1/3     | no_heartbeats
+            ratis 3, suspect 2 3                                    | degraded 1/3 | no_heartbeats
+            ratis 3, withdraw 1                                     | down 3/3     | no_leader
+            ratis 3, lead 2                                         | degraded 3/3 | leader_conflict
+            ratis 3, retire 1 2 3                                   | empty 0/0    |
+            ratis 3, expire 3, retire 1 2                           | down 0/1     | no_heartbeats
+            memory 3, stop 3                                        | healthy 2/2  |
+            memory 3, lead 1, stop 1 2 3                            | empty 0/0    |
+            memory 3, lead 1, withdraw 1                            | degraded 3/3 | no_leader
+            memory 3, suspect 3, stop 1 2, expire 3                 | empty 0/0    |
+            memory 3, expire 3, stop 2, expire 1                    | down 0/2     | no_heartbeats
+            memory 3, expire 3, join 1, stop 1, expire 2            | down 0/2     | no_heartbeats
+            memory 3, expire 3, forget 3                            | healthy 2/2  |
+            memory 3, expire 1 2 3, service 9                       | down 1/4     | no_heartbeats
+            memory 3, stop 1 2 3, join 4                            | down 0/1     | no_ready_member
+            memory 3, expire 1 2 3, reset 1, join 4, ready 4        | healthy 1/1  |
+            legacy 1                                                | healthy 1/1  |
+            legacy 1 2, expire 1, forget 1                          | healthy 1/1  |
+            service 1 2, crash 1                                    | degraded 1/2 | server_failed
+            service 1 2, suspect 1 2                                | down 0/2     | no_heartbeats
+            """)
+    void h1_theHealth_followsFromTheHistory(String history, String expected, @Nullable String causes) {
+        ClusterHealth cluster = play(history);
+
+        assertThat(cluster.health().label() + " " + cluster.ready() + "/" + cluster.expected())
+                .isEqualTo(expected);
+        assertThat(issues())
+                .extracting(Issue::cause)
+                .containsExactly(causes == null ? new String[0] : causes.split(" "));
+        assertThat(cluster.since().isPresent()).isEqualTo(expected.startsWith("d"));
+        assertThat(cluster.nodes()).hasSize(cluster.total());
+        assertThat(issues()).allSatisfy(issue -> assertThat(issue.remedy())
+                .doesNotContain("reset", "evict", "recover", "revoke", "remove"));
+        assertThat(new ClusterHealth(alpha.state(), false).health()).isEqualTo(Health.UNKNOWN);
+    }
+
+    @Test
+    void h2_aRestartLoop_keepsItsReasonAndItsTime_whereasARollingRestartAdvancesTheTime() {
+        Instant first = play("etcd 3, crash 3").since().orElseThrow();
+        for (String step : List.of("join 3", "crash 3", "join 3, ready 3, wait 60, crash 3", "forget 3")) {
+            assertThat(play(step).since()).as(step).contains(first);
+            assertThat(issues().get(0).message()).isEqualTo("status 137");
+        }
+        assertThat(play("join 3, ready 3, wait 900, crash 3").since()).contains(alpha.now);
+        assertThat(play("join 3, ready 3, stop 2").since()).contains(alpha.now);
+        assertThat(play("join 2, ready 2, wait 900, unready 2").since()).contains(alpha.now);
+    }
+
+    @Test
+    void b4_aCrashedMember_isNotProbed_butARetiredSilentOneStillIs() {
+        play("memory 2, crash 1, expire 2, remove 2, remove 2, join 3");
+
+        assertThat(EpochWait.in(alpha.state(), BootstrapPolicy.WHEN_EMPTY)
+                        .orElseThrow()
+                        .toProbe())
+                .extracting(ExpiredMember::host)
+                .containsExactly("10.0.0.2");
+        assertThat(alpha.state().endedSessions().of(NodeId.of(2))).hasSize(1);
+    }
+
+    @Test
+    void i4_theRecordsOfMissingMembers_areMeasured_untilTheyAreRetired() {
+        play("etcd 3, crash 3");
+        long one = alpha.state().endedSessions().departureBytes();
+        assertThat(one).isPositive();
+        assertThat(play("join 3, crash 3, crash 2").state().endedSessions().departureBytes())
+                .isEqualTo(2 * one);
+        assertThat(play("remove 2 3").state().endedSessions().departureBytes()).isZero();
+    }
+
+    @Test
+    void t5_aMassFailure_isOneIssue() {
+        play("memory 12, suspect 1 2 3 4 5 6 7, expire 1");
+
+        assertThat(issues())
+                .singleElement()
+                .asString()
+                .contains("7 nodes stopped sending heartbeats", "only 1%", "network", "only if it has stopped");
+    }
+
+    @Test
+    void b3_aWaitForASuspectedBootstrapNode_namesTheNode_theTimeLeft_andTheCommand() {
+        play("join 1 2, suspect 1");
+        assertWait(3, "node 1 to bootstrap", "expires in 3 s", "'rollcall node evict alpha 1'");
+    }
+
+    @Test
+    void b4_eachWaitForAMember_namesTheNode_theTimeLeft_andTheCommand() {
+        play("memory 1, join 2, suspect 1");
+        assertWait(3, "node 1", "expires in 3 s", "'rollcall node evict alpha 1'", "data is lost");
+        play("expire 1");
+        assertWait(
+                2,
+                "node 1 to reconnect",
+                "starts in 2 s",
+                "'rollcall cluster reset alpha --force",
+                "gives up their data");
+        play("forget 1");
+        assertWait(-60, "node 1 to reconnect", "starts only if no expired member accepts");
+        assertThat(issues()).singleElement().asString().contains("node 1", "no time limit", "policy is once");
+    }
+
+    /** No node has sent a heartbeat since node 2 registered, and that node's timeout has the given time left. */
+    private void assertWait(int secondsLeft, String... expected) {
+        Instant start = alpha.state().node(NodeId.of(2)).orElseThrow().joinedAt();
+        Instant now = start.plus(alpha.timing.nodeTimeout()).minusSeconds(secondsLeft);
+        assertThat(issues(BootstrapPolicy.WHEN_EMPTY, start, now))
+                .singleElement()
+                .asString()
+                .contains(expected)
+                .doesNotContain("when-empty");
+    }
+
+    private List<Issue> issues() {
+        return issues(BootstrapPolicy.ONCE, alpha.now, alpha.now);
+    }
+
+    private List<Issue> issues(BootstrapPolicy policy, Instant lastSeen, Instant now) {
+        ClusterHealth cluster = new ClusterHealth(alpha.state(), true);
+        return new ClusterIssues(new NamespaceName("alpha"), cluster, policy, node -> lastSeen, now).find(Set.of());
+    }
+
+    private ClusterHealth play(String history) {
+        for (String step : Splitter.on(", ").split(history)) {
+            List<String> words = Splitter.on(' ').splitToList(step);
+            words.stream().skip(1).forEach(number -> apply(words.get(0), Integer.parseInt(number)));
+        }
+        return new ClusterHealth(alpha.state(), true);
+    }
+
+    private void apply(String verb, int node) {
+        alpha.now = alpha.now.plusSeconds(1);
+        long session = sessions.getOrDefault(node, 0L);
+        long epoch = alpha.state().bootstrap().epoch();
+        switch (verb) {
+            case "etcd", "ratis", "memory" -> form(verb, node);
+            case "wait" -> alpha.now = alpha.now.plusSeconds(node);
+            case "join" -> register(node, NodeRole.JOINING);
+            case "service" -> register(node, NodeRole.INELIGIBLE);
+            case "legacy" -> alpha.register(node, 0);
+            case "ready" -> alpha.ready(node, session, epoch, false);
+            case "unready" -> alpha.unready(node, session, epoch);
+            case "lead" -> alpha.report(node, session, node, 7);
+            case "withdraw" -> alpha.withdraw(node, session, 7);
+            case "stop" -> alpha.remove(node, session);
+            case "crash" -> end(node, session, RemoveNode.Kind.FAILURE, "status 137");
+            case "retire" -> end(node, session, RemoveNode.Kind.RETIREMENT, "");
+            case "revoke" -> end(node, 0, RemoveNode.Kind.REVOCATION, "");
+            case "evict" -> alpha.removeAsOperator(node);
+            case "remove" -> alpha.decide(new RemoveStoppedNode(NodeId.of(node)));
+            case "reset" -> alpha.reset(true, epoch);
+            case "force" -> alpha.decide(new RecoverCluster(NodeId.of(node), 99, epoch, epoch, alpha.now));
+            default -> alpha.applyVerdict(LeaseVerdict.Kind.valueOf(verb.toUpperCase(Locale.ROOT)), node);
+        }
+    }
+
+    private void form(String kind, int size) {
+        alpha.hasDisk = !kind.equals("memory");
+        metadata = kind.equals("etcd") ? Map.of(SupervisorStatus.ROLE_KEY, "join") : Map.of();
+        IntStream.rangeClosed(1, size).forEach(node -> play("join " + node + ", ready " + node));
+        if (alpha.hasDisk) {
+            play("lead 1");
+        }
+    }
+
+    private void register(int node, NodeRole role) {
+        sessions.put(node, ++lastSession);
+        alpha.register(node, lastSession, 0, role, new NodeDetails("10.0.0." + node, 5000, List.of(), metadata));
+    }
+
+    private void end(int node, long session, RemoveNode.Kind kind, String failure) {
+        alpha.decide(new RemoveNode(NodeId.of(node), session, kind, failure, alpha.now));
+    }
+}

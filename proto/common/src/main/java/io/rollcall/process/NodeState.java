@@ -1,0 +1,45 @@
+package io.rollcall.process;
+
+import java.util.Locale;
+
+/** The state of a node, as the console, the command line, the administration API and the metrics show it. */
+public enum NodeState {
+    /** The node sends heartbeats and can serve. */
+    READY,
+    /** The node sends heartbeats, but has not joined its cluster since it started. */
+    JOINING,
+    /** The node sends heartbeats, but has taken back its ready report (B9). */
+    UNREADY,
+    /** The node has missed heartbeats, but still holds a lease. */
+    SUSPECTED,
+    /** The node has reported a failure, or its lease has expired. */
+    FAILED,
+    /** The node has stopped in an orderly way, or has never registered. */
+    OFFLINE;
+
+    private final String label = name().toLowerCase(Locale.ROOT);
+
+    /**
+     * Returns the state of a listed node. The gateway and {@code rollcall node watch} share this rule.
+     *
+     * @param status the protocol's status of the node's lease
+     * @param isJoining whether the node has not reported ready yet, or is waiting for the current epoch's bootstrap
+     */
+    public static NodeState of(String status, boolean isUnready, boolean isJoining) {
+        if (!status.equals("active")) {
+            return status.equals("failed") ? FAILED : SUSPECTED;
+        } else if (isUnready) {
+            return UNREADY;
+        }
+        return isJoining ? JOINING : READY;
+    }
+
+    /** Returns the name in lower case. */
+    public String label() {
+        return label;
+    }
+
+    public boolean holdsLease() {
+        return this != FAILED && this != OFFLINE;
+    }
+}
