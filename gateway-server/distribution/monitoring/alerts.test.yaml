@@ -197,116 +197,93 @@ tests:
           - labels: '{alertname="RollcallAllCasExpired", severity="critical", namespace="beta", setting="trust-bundle"}'
             value: 1
 
-  - name: a fifth of the nodes become suspected and then fail
+  - name: a cluster that is down causes one alert, however many gateways report it, until it recovers
     interval: 1m
     input_series:
       - *a-is-up
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="alpha", status="active"}'
-        values: 30x4 24x20
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="alpha", status="suspected"}'
-        values: 0x4 6x3 0x16
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="alpha", status="failed"}'
-        values: 0x8 6x16
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="alpha", status="active"}'
-        values: 30x4 24x20
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="alpha", status="suspected"}'
-        values: 0x4 6x3 0x16
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="alpha", status="failed"}'
-        values: 0x8 6x16
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="orders", health="down"}'
+        values: 1x20 stale
+      - series: 'rollcall_health{job="rollcall", instance="b", namespace="orders", health="down"}'
+        values: 1x20 stale
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
+        values: 0+60x20 0x20
     promql_expr_test:
-      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
       - expr: *firing
-        eval_time: 8m
+        eval_time: 4m
         exp_samples:
-          - labels: '{alertname="RollcallMassFailure", severity="warning", namespace="alpha"}'
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="orders"}'
             value: 1
       - expr: *firing
         eval_time: 20m
         exp_samples:
-          - labels: '{alertname="RollcallMassFailure", severity="warning", namespace="alpha"}'
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="orders"}'
             value: 1
-    alert_rule_test:
-      - eval_time: 20m
-        alertname: RollcallMassFailure
-        exp_alerts:
-          - exp_labels: {job: rollcall, severity: warning, namespace: alpha}
-            exp_annotations:
-              summary: 6 nodes of alpha have stopped sending heartbeats.
-              runbook: docs/guides/troubleshooting.md#rollcallmassfailure
+      - {expr: *firing, eval_time: 24m, exp_samples: []}
+      - {expr: *firing, eval_time: 30m, exp_samples: []}
 
-  - name: too few nodes, a small share, old failures and a stale gateway are no mass failure
+  - name: a member stays away, while a stale gateway reports no fault
     interval: 1m
     input_series:
       - *a-is-up
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="few", status="active"}'
-        values: 1x10
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="few", status="suspected"}'
-        values: 4x10
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="few", status="failed"}'
-        values: 0x10
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="few", status="active"}'
-        values: 1x10
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="few", status="suspected"}'
-        values: 4x10
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="few", status="failed"}'
-        values: 0x10
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="large", status="active"}'
-        values: 100x10
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="large", status="suspected"}'
-        values: 10x10
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="large", status="failed"}'
-        values: 50x10
-      - series: 'rollcall_nodes{job="rollcall", instance="c", namespace="large", status="active"}'
-        values: 10x10
-      - series: 'rollcall_nodes{job="rollcall", instance="c", namespace="large", status="suspected"}'
-        values: 100x10
-      - series: 'rollcall_nodes{job="rollcall", instance="c", namespace="large", status="failed"}'
-        values: 50x10
-      - series: 'rollcall_cluster_replica_lag_seconds{job="rollcall", instance="c"}'
-        values: 60+60x10
-    promql_expr_test:
-      - {expr: *firing, eval_time: 10m, exp_samples: []}
-
-  - name: a Raft cluster loses its leader
-    interval: 1m
-    input_series:
-      - *a-is-up
-      - series: 'rollcall_leader_missing{job="rollcall", instance="a", namespace="raft"}'
-        values: 0 1 0x7 1x80
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="raft", status="active"}'
-        values: 2x90
-      - series: 'rollcall_leader_missing{job="rollcall", instance="b", namespace="raft"}'
-        values: 0 1 0x7 1x80
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'
-        values: 2x90
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
+        values: 0+60x20 0x20
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="b", namespace="orders"}'
+        values: 0x40
+      - series: 'rollcall_health{job="rollcall", instance="b", namespace="orders", health="unknown"}'
+        values: 1x40
     promql_expr_test:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - expr: *firing
-        eval_time: 85m
+        eval_time: 12m
         exp_samples:
-          - labels: '{alertname="RollcallNoLeader", severity="warning", namespace="raft"}'
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="orders"}'
             value: 1
+      - {expr: *firing, eval_time: 25m, exp_samples: []}
 
-  - name: a gossip cluster, a stopped cluster and a stale gateway need no leader
+  - name: a member in a restart loop is ready at every second scrape
     interval: 1m
     input_series:
       - *a-is-up
-      - series: 'rollcall_leader_missing{job="rollcall", instance="a", namespace="gossip"}'
-        values: 0x10
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="gossip", status="active"}'
-        values: 5x10
-      - series: 'rollcall_leader_missing{job="rollcall", instance="a", namespace="stopped"}'
-        values: 0 1x10
-      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="stopped", status="active"}'
-        values: 3 0x10
-      - series: 'rollcall_leader_missing{job="rollcall", instance="b", namespace="raft"}'
-        values: 1x10
-      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'
-        values: 3x10
-      - series: 'rollcall_cluster_replica_lag_seconds{job="rollcall", instance="b"}'
-        values: 60+60x10
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
+        values: 0 0 120 0 240 0 360 0 480 0 600 0 720 0 840 0 960 0
     promql_expr_test:
-      - {expr: *firing, eval_time: 10m, exp_samples: []}
+      - expr: *firing
+        eval_time: 14m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="orders"}'
+            value: 1
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="orders"}'
+            value: 1
+
+  - name: a rolling restart takes six minutes for each of three members
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
+        values: 0+60x6 0+60x6 0+60x6 0x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 8m, exp_samples: []}
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+      - {expr: *firing, eval_time: 20m, exp_samples: []}
+      - {expr: *firing, eval_time: 22m, exp_samples: []}
+
+  - name: a single member restarts, and a restarted gateway briefly reports an old fault
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="orders", health="down"}'
+        values: 1 stale
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
+        values: 30 0x4 9000 0x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 3m, exp_samples: []}
+      - {expr: *firing, eval_time: 8m, exp_samples: []}
+      - {expr: *firing, eval_time: 11m, exp_samples: []}
 
   - name: persistent refusals are reported, unlike rare ones, bursts and port scans
     interval: 1m

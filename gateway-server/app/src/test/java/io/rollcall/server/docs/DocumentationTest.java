@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 class DocumentationTest {
     private static final int MAX_README_WORDS = 900;
     private static final int MAX_PAGES = 30;
-    private static final int MAX_WORDS = 45_000;
+    private static final int MAX_WORDS = 38_000;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern METHOD_LABEL = Pattern.compile("`\\w+\\.([a-z]\\w+)`");
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
-    private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPS]\\d)[),]");
+    private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPSH]\\d)[),]");
     private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d)\\*\\*");
     private static final Pattern UNCHECKED_DIRECTORY = Pattern.compile("\\$\\{?\\w+_DIR}?\"?/");
 
@@ -119,6 +119,7 @@ class DocumentationTest {
 
         assertThat(pages.size()).isBetween(1, MAX_PAGES);
         assertThat(pages.stream()
+.filter(page -> !page.name().startsWith("docs/reference/")) // These are looked up, not read.
                         .mapToInt(page -> page.text().split("\\s+", -1).length)
                         .sum())
                 .isLessThanOrEqualTo(MAX_WORDS);

@@ -1,5 +1,7 @@
 package io.rollcall.systemtests.distribution;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +17,7 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.Prometheus;
 import io.rollcall.systemtests.harness.TenantFiles;
+import io.rollcall.server.registry.health.Health;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -37,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the alert rules and the dashboard's queries against real gateways. */
 class MonitoringIT {
-    private static final Pattern CONFIGURATION = Pattern.compile("(?s)```yaml\n(rule_files:.*?)```");
     private static final String CLUSTER_METRIC = "rollcall_(cluster|etcd)_\\w+";
 
     @TempDir
@@ -68,7 +70,7 @@ class MonitoringIT {
             await().untilAsserted(() ->
                     assertThat(ConsoleHttp.scrape(gateway)).contains("jvm_gc_pause_seconds", "rollcall_crl_expiry"));
 
-            Scrape scrape = new Scrape(ConsoleHttp.scrape(gateway));
+            Scrape scrape = new Scrape(withEveryHealth(ConsoleHttp.scrape(gateway)));
 
             assertThat(queries)
                     .flatMap(scrape::missing)
@@ -82,7 +84,7 @@ class MonitoringIT {
     void aHealthyGateway_causesNoAlert_untilItHasAnAlarmOrStops() throws Exception {
         try (InProcessGateway gateway = start(false);
                 MemberChannel node = NodeCalls.node(gateway, 1);
-                Prometheus prometheus = scrapeAsDocumented(gateway)) {
+                Prometheus prometheus = Prometheus.scrapeAsDocumented(gateway, dir)) {
             NodeCalls.register(node, 1, 1);
             NodeCalls.reportLeader(node, 1, 1, 1);
             polling().until(() -> !prometheus
@@ -103,7 +105,7 @@ class MonitoringIT {
     void everyDashboardQuery_returnsData() throws Exception {
         try (InProcessGateway gateway = start(true);
                 MemberChannel node = NodeCalls.node(gateway, 1);
-                Prometheus prometheus = scrapeAsDocumented(gateway)) {
+                Prometheus prometheus = Prometheus.scrapeAsDocumented(gateway, dir)) {
             polling().until(() -> !prometheus.query("up == 1", Instant.now()).isEmpty());
             NodeCalls.register(node, 1, 1);
             assertThatThrownBy(() -> NodeCalls.register(node, 2, 1)).isInstanceOf(StatusRuntimeException.class);
@@ -119,6 +121,12 @@ class MonitoringIT {
                         .isEmpty());
             }
         }
+    }
+
+    /** A cluster has a series only for its present health, so this repeats a real series with the other values. */
+    private static String withEveryHealth(String scrape) {
+        String series = scrape.lines().filter(line -> line.contains("health=\"healthy\"")).findFirst().orElseThrow();
+        return Stream.of(Health.values()).map(health -> series.replace("healthy", health.label()) + "\n").collect(Collectors.joining("", scrape, ""));
     }
 
     /** Ignores the errors with which Prometheus responds while it starts. */
@@ -138,14 +146,4 @@ class MonitoringIT {
         return prometheus.query("ALERTS", Instant.now()).findValuesAsText("alertname");
     }
 
-    private Prometheus scrapeAsDocumented(InProcessGateway gateway) throws IOException {
-        Path files = Files.createDirectories(dir.resolve("prometheus/rollcall"));
-        Files.copy(MonitoringFiles.RULES, files.resolve("alerts.yaml"));
-        Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), files.resolve("ca.pem"));
-        Files.copy(gateway.dataDir().resolve("metrics-token"), files.resolve("metrics-token"));
-        Matcher documented = CONFIGURATION.matcher(Files.readString(Checkout.path("docs/guides/monitoring.md")));
-        assertThat(documented.find()).isTrue();
-        String target = URI.create(gateway.consoleUrl()).getAuthority();
-        return new Prometheus(files.getParent(), documented.group(1).replace("gateway.example.org:8443", target));
-    }
 }

@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Real torchrun agents, whose workers run the training script of the Python client's tests. */
-final class TorchrunJob implements AutoCloseable {
-    private static final Path TORCHRUN = Tool.UNPACKED.resolve("torch/bin/torchrun");
+public final class TorchrunJob implements AutoCloseable {
+    public static final Path TORCHRUN = Tool.UNPACKED.resolve("torch/bin/torchrun");
     private static final Path WORKER = Checkout.path("gateway-client/python/tests/torchrun_worker.py");
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -37,12 +37,17 @@ final class TorchrunJob implements AutoCloseable {
     TorchrunJob(ManagedNamespace namespace, String nnodes, Path python) throws IOException {
         this.namespace = namespace;
         this.nnodes = nnodes;
+        packages = packagesOf(python);
+    }
+
+    /** Returns the directory that holds the packages of an interpreter's virtual environment. */
+    public static Path packagesOf(Path python) throws IOException {
         try (Stream<Path> versions = Files.list(python.getParent().resolveSibling("lib"))) {
-            packages = versions.findFirst().orElseThrow().resolve("site-packages");
+            return versions.findFirst().orElseThrow().resolve("site-packages");
         }
     }
 
-    static void requireTorch() {
+    public static void requireTorch() {
         assumeTrue(
                 Files.exists(TORCHRUN), "PyTorch is missing (scripts/test --all installs it if micromamba is present)");
     }

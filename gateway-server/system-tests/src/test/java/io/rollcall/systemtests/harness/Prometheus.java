@@ -1,5 +1,8 @@
 package io.rollcall.systemtests.harness;
 
+import java.util.regex.Matcher;
+import io.rollcall.server.testing.Checkout;
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,6 +24,8 @@ import java.util.Map;
 
 /** A real Prometheus server that scrapes its targets and evaluates its rules every second. */
 public final class Prometheus implements AutoCloseable {
+    private static final Pattern CONFIGURATION = Pattern.compile("(?s)```yaml\n(rule_files:.*?)```");
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final String address;
     private final ChildProcess process;
@@ -42,6 +47,18 @@ public final class Prometheus implements AutoCloseable {
                         "--storage.tsdb.path=" + home.resolve("data"),
                         "--web.listen-address=" + address),
                 Map.of());
+    }
+
+    /** Starts a server with the monitoring guide's configuration and the shipped alert rules. */
+    public static Prometheus scrapeAsDocumented(RunningGateway gateway, Path dir) throws IOException {
+        Path files = Files.createDirectories(dir.resolve("prometheus/rollcall"));
+        Files.copy(Checkout.path("gateway-server/distribution/monitoring/alerts.yaml"), files.resolve("alerts.yaml"));
+        Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), files.resolve("ca.pem"));
+        Files.copy(gateway.dataDir().resolve("metrics-token"), files.resolve("metrics-token"));
+        Matcher documented = CONFIGURATION.matcher(Files.readString(Checkout.path("docs/guides/monitoring.md")));
+        assertThat(documented.find()).isTrue();
+        String target = URI.create(gateway.consoleUrl()).getAuthority();
+        return new Prometheus(files.getParent(), documented.group(1).replace("gateway.example.org:8443", target));
     }
 
     /** Returns the series that the expression yields at the given time. */

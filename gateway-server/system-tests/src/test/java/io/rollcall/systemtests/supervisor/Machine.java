@@ -160,6 +160,17 @@ final class Machine {
         }
     }
 
+    /** Sends SIGKILL only to the server. The service is not restarted. */
+    void crashServer() throws InterruptedException {
+        stopManaging();
+        signalServer("KILL");
+        service.exitCode();
+    }
+
+    void signalServer(String name) throws InterruptedException {
+        send(name, ProcessHandle.of(service.pid()).orElseThrow().descendants().filter(process -> process.info().command().orElse("").endsWith("/" + server.label())));
+    }
+
     /** Sends SIGTERM to the service's main process. */
     void terminate() throws InterruptedException {
         Stream<ProcessHandle> main = stopManaging().stream();

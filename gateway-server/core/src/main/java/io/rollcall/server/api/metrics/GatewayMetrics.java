@@ -1,5 +1,8 @@
 package io.rollcall.server.api.metrics;
 
+import io.rollcall.process.NodeState;
+import java.time.Duration;
+import io.rollcall.server.registry.health.ClusterHealth;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -67,8 +70,9 @@ public final class GatewayMetrics implements AutoCloseable {
     private final List<NamespaceGauge> namespaceGauges;
     private final Alarms alarms;
     private final XdsApi xds;
-    private final MultiGauge alarmGauge;
-    private final HealthMetrics health;
+    private final LabeledGauge alarmGauge;
+    private final LabeledGauge healthGauge;
+private final LabeledGauge nodeGauge;
     /**
      * One counter per namespace, which counts the xDS responses that clients rejected (NACKs). This class adds and
      * removes the counters itself, because Micrometer has no equivalent of MultiGauge for counters. Guarded by
@@ -98,14 +102,17 @@ public final class GatewayMetrics implements AutoCloseable {
         this.registry = registry;
         this.alarms = alarms;
         this.xds = xds;
-        this.alarmGauge = MultiGauge.builder("rollcall.alarm")
-                .description(
+        this.alarmGauge = new LabeledGauge(meters, "rollcall.alarm", 
                         "Whether an alarm is active (1) or not (0). Every type always has a series with the namespace"
                                 + " 'gateway'. An alarm of a namespace has its own series while it is active. See the log or the"
-                                + " console for details.")
-                .register(meters);
-        this.health = new HealthMetrics(meters, registry, clock);
-        this.namespaceGauges = List.of(
+                                + " console for details.");
+        this.healthGauge = new LabeledGauge(meters, "rollcall.health", "Always 1, labeled with the cluster's health: empty, forming, healthy, degraded or down, or unknown while this gateway's state may be outdated.");
+this.nodeGauge = new LabeledGauge(meters, "rollcall.nodes", "Number of listed nodes and missing members, by state: ready, joining, unready, suspected, failed or offline.");
+this.namespaceGauges = List.of(
+new NamespaceGauge("rollcall.nodes.expected", "Number of nodes that should be ready.", namespace -> ClusterHealth.of(registry, namespace).expected()),
+new NamespaceGauge("rollcall.health.fault.seconds", "Age of the oldest present fault of a degraded or down cluster, and otherwise 0.",
+  namespace -> ClusterHealth.of(registry, namespace).since().map(since -> Math.max(0, Duration.between(since, clock.instant()).toSeconds())).orElse(0L)),
+
                 new NamespaceGauge(
                         "rollcall.connections",
                         "Number of open connections to this gateway.",
@@ -243,9 +250,9 @@ public final class GatewayMetrics implements AutoCloseable {
     /** Returns all metrics in Prometheus' text format. */
     public synchronized String scrape() {
         namespaceGauges.forEach(NamespaceGauge::refresh);
-        health.refresh();
+        refreshHealth();
         refreshNackCounters();
-        alarmGauge.register(alarmRows(), true);
+        refreshAlarms();
         Optional.ofNullable(expiry).ifPresent(ExpiryMetrics::refresh);
         return meters.scrape();
     }
@@ -275,19 +282,33 @@ public final class GatewayMetrics implements AutoCloseable {
         return new NamespaceGauge(name, description, namespace -> value.applyAsDouble(namespace.state()));
     }
 
-    private List<Row<?>> alarmRows() {
-        Map<Subject, Integer> values = new HashMap<>();
-        Arrays.stream(AlarmType.values()).forEach(type -> values.put(Subject.of(type), 0));
-        alarms.all().forEach(alarm -> values.put(alarm.subject(), 1));
-        List<Row<?>> rows = new ArrayList<>();
-        values.forEach((subject, value) -> rows.add(Row.of(
-                Tags.of(
-                        "type",
-                        subject.type().name().toLowerCase(Locale.ROOT),
-                        "namespace",
-                        label(subject.namespace())),
-                value)));
-        return rows;
+    private void refreshHealth() {
+        Map<Tags, Number> health = new HashMap<>();
+        Map<Tags, Number> nodes = new HashMap<>();
+        for (NamespaceRegistry namespace : registry.all()) {
+            ClusterHealth cluster = ClusterHealth.of(registry, namespace);
+            health.put(tags(namespace).and("health", cluster.health().label()), 1);
+            for (NodeState state : NodeState.values()) {
+                nodes.put(tags(namespace).and("state", state.label()), cluster.count(state));
+            }
+        }
+        healthGauge.set(health);
+        nodeGauge.set(nodes);
+    }
+
+    private void refreshAlarms() {
+        Map<Tags, Number> values = new HashMap<>();
+        Arrays.stream(AlarmType.values()).forEach(type -> values.put(tags(Subject.of(type)), 0));
+        alarms.all().forEach(alarm -> values.put(tags(alarm.subject()), 1));
+        alarmGauge.set(values);
+    }
+
+    private static Tags tags(Subject alarm) {
+        return Tags.of("type", alarm.type().name().toLowerCase(Locale.ROOT), "namespace", label(alarm.namespace()));
+    }
+
+    private static Tags tags(NamespaceRegistry namespace) {
+        return Tags.of("namespace", namespace.name().value());
     }
 
     /** Returns the value of the label {@code namespace}. */
@@ -301,20 +322,16 @@ public final class GatewayMetrics implements AutoCloseable {
 
     /** A gauge that exports one time series for each namespace that the gateway serves. */
     private final class NamespaceGauge {
-        private final MultiGauge gauge;
+        private final LabeledGauge gauge;
         private final ToDoubleFunction<NamespaceRegistry> value;
 
         NamespaceGauge(String name, String description, ToDoubleFunction<NamespaceRegistry> value) {
-            this.gauge = MultiGauge.builder(name).description(description).register(meters);
+            this.gauge = new LabeledGauge(meters, name, description);
             this.value = value;
         }
 
         void refresh() {
-            gauge.register(registry.all().stream().map(this::row).toList(), true);
-        }
-
-        private Row<?> row(NamespaceRegistry namespace) {
-            return Row.of(Tags.of("namespace", namespace.name().value()), value.applyAsDouble(namespace));
+            gauge.set(registry.all().stream().collect(Collectors.toMap(GatewayMetrics::tags, value::applyAsDouble)));
         }
     }
 

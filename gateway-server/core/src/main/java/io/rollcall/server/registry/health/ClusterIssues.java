@@ -136,7 +136,8 @@ public record ClusterIssues(
         boolean hasDisk = cluster.state().bootstrap().hasDisks()
                 && cluster.awaitedMembers().anyMatch(node -> node.id() == ids.get(0));
         if (hasDisk && cluster.health() == Health.DOWN) {
-            return "do not reset the cluster, which would give up its data; if members that use 'rollcall run' cannot return, read 'rollcall volume recover --help',"
+            return "do not reset the cluster, which would give up its data; replace a lost machine with an empty one that has the same node ID;"
+ + " if too few members are left for that, and they use 'rollcall run', read 'rollcall volume recover --help',"
                     + " which gives up the writes that the chosen member lacks";
         } else if (!ABSENCES.contains(reason)) {
             return "";

@@ -1,0 +1,27 @@
+package io.rollcall.server.api.metrics;
+
+import java.util.Map;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+
+/** A gauge whose series are all set before each scrape. It registers only new series, which is the expensive step. */
+final class LabeledGauge {
+
+    private final MultiGauge gauge;
+    private volatile Map<Tags, Number> values = Map.of();
+
+    LabeledGauge(MeterRegistry meters, String name, String description) {
+        gauge = MultiGauge.builder(name).description(description).register(meters);
+    }
+
+    /** Replaces all series. Calls must not overlap. */
+    void set(Map<Tags, Number> series) {
+        boolean hasSameLabels = series.keySet().equals(values.keySet());
+        values = series;
+        if (!hasSameLabels) {
+            gauge.register(series.keySet().stream().<Row<?>>map(tags -> Row.of(tags, () -> values.getOrDefault(tags, 0))).toList());
+        }
+    }
+}
