@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  rollcall run --credentials web --address :8000 \\",
-            "    --check 'curl -fs localhost:8000' -- python3 -m http.server",
+            "    --check 'curl -fs localhost:8000' -- python3 -m http.server -d /srv/www",
             "  rollcall run --credentials /srv/etcd/credentials --address :2379 \\",
             "    --volume /srv/etcd --check 'recipes/etcd check' -- recipes/etcd server"
         })
