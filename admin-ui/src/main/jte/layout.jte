@@ -35,7 +35,7 @@
     <div class="bar">
         <form class="search" role="search" action="/search">
             <label class="sr" for="search">Search for a namespace or node. To find a node, enter its name or namespace/id.</label>
-            <input id="search" name="q" type="search" placeholder="Namespace or machine" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
+            <input id="search" name="q" type="search" placeholder="Search for a namespace or machine" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
             <kbd aria-hidden="true">/</kbd>
         </form>
         @if(layout.live())

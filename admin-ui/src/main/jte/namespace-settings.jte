@@ -19,12 +19,7 @@
         @endif
         @template.part.field(name = "lifetime", label = "Credential lifetime", value = fields.lifetime(), hint = "From 30s to 7d. Nodes renew their credentials after half of this time.", isRequired = true)
         @if(model.isNew())
-        <label for="bootstrap_policy">Bootstrap policy</label>
-        <select id="bootstrap_policy" name="bootstrap_policy" aria-describedby="bootstrap_policy-hint">
-            <option value="once">once: for clusters with disks</option>
-            <option value="when-empty" selected="${fields.bootstrapPolicy().equals("when-empty")}">when-empty: for in-memory clusters</option>
-        </select>
-        <span class="small" id="bootstrap_policy-hint">With when-empty, a waiting node creates a new cluster when no ready member is left. <strong>Do not choose it for a cluster with disks:</strong> after an outage, an empty cluster could replace the old one, whose members are then refused.</span>
+        @template.part.policy(selected = fields.bootstrapPolicy())
         @endif
         <label class="confirm"><input type="checkbox" name="certificate_only" value="yes" checked="${fields.certificateOnlyDiscovery()}" aria-describedby="certificate-only-hint"> Allow discovery without a token</label>
         <span class="small" id="certificate-only-hint">xDS clients then need only a certificate to list the nodes.</span>

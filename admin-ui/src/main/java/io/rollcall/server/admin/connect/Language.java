@@ -1,13 +1,23 @@
 package io.rollcall.server.admin.connect;
 
 /**
- * A programming language for which the "Connect a node" page shows sample code. Trying a sample must not use up the
- * real cluster's bootstrap, so the shell command only lists the node (B8), and the programs need the user's own code.
+ * A language or a command for which the "Connect a node" page shows sample code. Trying a sample must not use up the
+ * real cluster's bootstrap, so the shell commands only list the node (B8), and the programs need the user's own code.
  */
 public enum Language {
     SHELL("Shell", "--target %s \\\n  ", """
-            # Lists the node. To form a cluster, use an adapter, Java or Python.
+            # Lists the node. To form a cluster, use 'rollcall run',
+            # an adapter, Java or Python.
             rollcall register %s--credentials %s --address :5000
+            """),
+    /** The sample serves an empty directory, because the working directory contains the node's key. */
+    RUN("rollcall run", "--target %s \\\n  ", """
+            # Runs a server, and lists it while the check passes.
+            # To form an etcd, Galera or MongoDB cluster, add --volume
+            # and a recipe, as 'rollcall run --help' shows.
+            rollcall run %s--credentials %s --address :8000 \\
+              --check 'curl -fs localhost:8000' \\
+              -- python3 -m http.server 8000 --directory "$(mktemp -d)"
             """),
     JAVA("Java", ".target(\"%s\")\n        ", """
             GatewayClient client = GatewayClient.builder()

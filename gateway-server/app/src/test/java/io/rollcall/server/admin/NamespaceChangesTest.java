@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.testing.BadFile;
 import java.io.IOException;
@@ -161,7 +162,7 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         Browser tenant = fixture.signedIn("anna", "administrator", "shop");
         fixture.submit(FORM, Map.of("quota_nodes", "500"));
         assertThat(tenant.get(FORM).body()).contains("0 of 500.</strong>", "only administrators of all namespaces");
-        assertThat(tenant.get(FORM).body()).contains("value=\"500\" disabled", "value=\"once\" maxlength");
+        assertThat(tenant.get(FORM).body()).contains("value=\"500\" disabled", "value=\"once\" checked");
         assertThat(submit(tenant, "quota_nodes", "501")).startsWith("403").contains("role in all namespaces");
         assertThat(submit(tenant, "node_timeout", "soon"))
                 .startsWith("422")
@@ -171,6 +172,24 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         assertThat(send(admin, "GET", "shop", "")).contains("'node_timeout':60.0", "'quota_nodes':'10000'");
         assertThat(tenant.get("/namespaces/beta/settings").statusCode()).isEqualTo(404);
         assertThat(tenant.get("/api/v1/namespaces/beta/quotas").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void theForm_labelsEverySetting_andUnfoldsTheQuotasIfOneIsInvalid() throws IOException {
+        put("shop");
+        Browser user = fixture.signedIn("anna", "administrator", "shop");
+        String unfolded = "id='quota-settings' open";
+        String form = text(user.get(FORM));
+        assertThat(form).doesNotContain(unfolded);
+
+        for (Setting<?> setting : Setting.ofNamespaces()) {
+            assertThat(form)
+                    .contains("name='" + setting.field() + "'")
+                    .containsPattern(">[A-Z][\\w ]+ <code>" + setting.name() + "<");
+            String refused = submit(user, setting.field(), "many");
+            assertThat(refused).startsWith("422");
+            assertThat(refused.contains(unfolded)).as(setting.name()).isEqualTo(setting.isQuota());
+        }
     }
 
     private void setCrl(int number, int blankLines) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 public enum Tool {
     CHROMIUM("chromium", "chromium"),
     CHROOT("chroot", "coreutils"),
+    CURL("curl", "curl"),
     DPKG("dpkg", "dpkg"),
     ETCD("etcd", "etcd-server"),
     ETCDCTL("etcdctl", "etcd-client"),
