@@ -26,6 +26,7 @@ from harness import (
 )
 from rollcall import EnrollmentError, EpochFile, GatewayClient, GatewayError, SessionState, enroll
 from rollcall._enrollment import enroll_with_any_id
+from rollcall._node_key import generate_key
 from test_renewal import edit_state, make_due, renew_now
 from test_sessions import RecordingListener
 from test_shared_cases import cases
@@ -146,6 +147,7 @@ class EnrollmentTest(GatewayCase):
             "forgotten": lambda: self.gateway.administer(f"/{self.name}/remove-nodes", nodes=[node], reason="test"),
             "replaced": lambda: self.enroll(self.token(identity=node), f"{node}-successor"),
             "moved": lambda: edit_state(directory, enroll_addresses=["localhost:1"], version="earlier"),
+            "restored": lambda: (directory / "key.pem").write_bytes(generate_key()),
             "due": lambda: make_due(directory),
         }
         for event in events:

@@ -46,7 +46,8 @@ def enroll(
 
     An application can pass a token at every start. An enrolled directory uses it only if a gateway responds that the
     key is unknown or has expired, and then keeps its key and its identity. The gateway refuses that if either was
-    revoked, or another key has the identity. While the gateways are down, an enrolled directory is used with a warning.
+    revoked, or the key was replaced. If another key has the identity, the token must be for that identity alone.
+    While the gateways are down, an enrolled directory is used with a warning.
     Credentials from a gateway with another CA, as after a reinstallation, are replaced only if ``replace`` is true.
 
     ``machine_name`` defaults to the host name. Several processes may enroll one directory concurrently.

@@ -18,6 +18,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
+import io.rollcall.server.tenant.enroll.IdentityRules;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrollmentState;
@@ -105,13 +106,7 @@ public record Diagnoses(
     }
 
     private Diagnosis refused(NodeCaller caller, LastRefusal refusal) {
-        String summary = refusal.message();
-        if (refusal.cause() == Reason.KEY_NOT_ENROLLED) {
-            summary = identity(caller).isPresent()
-                    ? "a client used a key that this node has replaced by enrolling again"
-                    : "the node's key is no longer enrolled, because the node was removed";
-        }
-        Problem problem = problem(summary, remedy(caller, refusal.cause()), refusal);
+        Problem problem = problem(refusal.message(), remedy(caller, refusal.cause()), refusal);
         return new Diagnosis(view(refusal.stage()), Optional.of(problem));
     }
 
@@ -141,6 +136,10 @@ public record Diagnoses(
     }
 
     private String remedy(NodeCaller caller, Enum<?> cause) {
+        if (cause == Reason.KEY_NOT_ENROLLED) {
+            return IdentityRules.readmissionAdvice(
+                    caller.namespace().value(), IdentityName.node(caller.node().value()));
+        }
         return identity(caller).isPresent() ? Remedies.ofEnrolledNode(cause) : Remedies.of(cause.name());
     }
 

@@ -87,6 +87,7 @@ public record GatewayEvent(
     public boolean isCallerUnverified() {
         boolean isFailedHandshake = (reason.startsWith("CERTIFICATE_") && !reason.equals("CERTIFICATE_REQUIRED"))
                 || reason.equals("KEY_REVOKED")
+                || reason.equals("KEY_SUPERSEDED")
                 || reason.equals("KEY_NOT_ENROLLED");
         return kind == EventKind.REFUSAL && (namespace.isEmpty() || isFailedHandshake) && !caller.isEmpty();
     }

@@ -142,7 +142,7 @@ class AdviceIT {
             EnrollmentClient.Reply current = node.enroll(gateway, enrolling.token(name, "node/7"));
             awaitPage(admin, "/api/v1" + page + "/joining", "\"connected\":false");
             refuse(old.connect(gateway), 7);
-            awaitPage(admin, page, "a key that this node has replaced", "stop the client");
+            awaitPage(admin, page, "has enrolled another key", "stop the client that has the old key");
 
             node.enroll(gateway, enrolling.token(name, "node/8"));
             awaitPage(admin, page, "KEY_IN_USE", "an empty credentials directory");
@@ -155,7 +155,13 @@ class AdviceIT {
             refuse(current.connect(gateway), 7);
             awaitPage(admin, page, "an administrator has revoked the key");
             refuse(old.connect(gateway), 7);
-            awaitPage(admin, page, "the node was removed");
+            awaitPage(admin, page, "KEY_SUPERSEDED");
+
+            EnrollmentClient.Reply removed =
+                    new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));
+            submit(admin, "/namespaces/" + name + "/remove-nodes?node=7", Map.of());
+            refuse(removed.connect(gateway), 7);
+            awaitPage(admin, page, "the identity was removed", "join-token create " + name + " --node-id 7");
 
             EnrollmentClient.Reply expired =
                     new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));

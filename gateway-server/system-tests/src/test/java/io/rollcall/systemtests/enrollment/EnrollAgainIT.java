@@ -31,6 +31,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -160,6 +161,11 @@ class EnrollAgainIT {
                 new EnrollmentClient(namespace)
                         .enroll(gateway, token("same-id"))
                         .identity();
+            case "restored" -> {
+                KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
+                keys.initialize(256);
+                Files.writeString(node.resolve("key.pem"), KeyPairPem.format(keys.generateKeyPair()));
+            }
             case "due" -> EnrolledFiles.makeDue(node);
             case "moved" -> {
                 EnrolledFiles.setEnrollAddress(node, "localhost:1");

@@ -155,6 +155,7 @@ class JoinTokenIT {
     @Test
     void e1_aKeyKeepsItsId_onlyIfTheTokenPermitsIt_andTheIdIsNeitherHeldNorRevoked() throws Exception {
         EnrollmentClient holder = newKey();
+        JoinToken tokenForRangeOfOne = token("1-1", 1);
         JoinToken used = token("1-9", 2);
         holder.enroll(gateway, used).identity();
         newKey().enroll(gateway, used).identity();
@@ -169,9 +170,7 @@ class JoinTokenIT {
             assertThat(key.enrollAs(gateway, token, invalid).error()).isEqualTo("malformed_request");
         }
         assertThat(key.enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_in_use");
-        assertThat(key.enrollAs(gateway, admin.token(namespace, "node/1"), "node/1")
-                        .error())
-                .isEqualTo("identity_in_use");
+        assertThat(key.enrollAs(gateway, tokenForRangeOfOne, "node/1").error()).isEqualTo("identity_in_use");
         assertThat(key.enrollAs(gateway, token, "node/2").error()).isEqualTo("identity_revoked");
         for (String id : List.of("node/1", "node/2", "node/7")) {
             assertThat(key.enrollAs(gateway, used, id).error()).as(id).isEqualTo("join_token_used");
@@ -180,6 +179,34 @@ class JoinTokenIT {
         assertThat(key.enrollAs(gateway, token, "node/7").identity()).isEqualTo("node/7");
         assertThat(key.enrollAs(gateway, token("1-9", 1), "node/8").identity()).isEqualTo("node/7");
         assertThat(holder.renew(gateway, "node/1").identity()).isEqualTo("node/1");
+    }
+
+    @Test
+    void e1_aTokenForOneId_givesItToAnUnknownKey_andBlocksTheHolder_evenIfThatHasExpired() throws Exception {
+        for (int days : List.of(0, 32)) {
+            String id = "node/" + days;
+            EnrollmentClient holder = newKey();
+            holder.enroll(gateway, admin.token(namespace, id)).identity();
+            gateway.clock().stepWallClock(Duration.ofDays(days));
+
+            assertThat(newKey().enrollAs(gateway, admin.token(namespace, id), id)
+                            .identity())
+                    .isEqualTo(id);
+
+            assertThat(holder.enrollAs(gateway, admin.token(namespace, id), id).error())
+                    .isEqualTo("key_replaced");
+        }
+    }
+
+    @Test
+    void e1_aTokenForOneId_displacesNeitherAnEphemeralHolder_norARevokedOne() throws Exception {
+        JoinTokenOptions ephemeral = new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofHours(1), true, "");
+        newKey().enroll(gateway, admin.token(namespace, ephemeral)).identity();
+        JoinToken token = admin.token(namespace, "node/1");
+
+        assertThat(newKey().enrollAs(gateway, token, "node/1").error()).isEqualTo("no_free_node_id");
+        admin.revoke(namespace, IdentityName.node(1));
+        assertThat(newKey().enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_revoked");
     }
 
     @Test

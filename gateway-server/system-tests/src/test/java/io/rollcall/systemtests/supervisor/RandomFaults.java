@@ -19,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.UUID;
 
 /**
  * Runs rounds of one operator's mistake and several faults under a writer. After each round, the faults end, the
@@ -287,9 +286,6 @@ final class RandomFaults {
         for (Machine forgotten : wasGatewayRestored ? enrolledSinceBackup : Set.<Machine>of()) {
             forgotten.kill();
             stopped.add(forgotten);
-            Files.move(
-                    forgotten.volume.resolve("credentials"),
-                    forgotten.home.resolve("credentials-" + UUID.randomUUID()));
             cluster.issueToken(forgotten);
         }
         startStopped();

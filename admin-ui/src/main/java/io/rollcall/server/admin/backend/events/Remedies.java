@@ -43,9 +43,7 @@ public final class Remedies {
             return "check that the node can reach the enrollment port; unless it uses one of Rollcall's clients, run"
                     + " 'rollcall enroll --keep' to renew its credentials";
         }
-        return reason == HandshakeFailure.Reason.KEY_NOT_ENROLLED
-                ? "stop the client that uses the old credentials directory, and start the node with the new one"
-                : of(reason.name());
+        return of(reason.name());
     }
 
     private static String of(Refusal reason) {
@@ -127,7 +125,9 @@ public final class Remedies {
             case CERTIFICATE_BLOCKED ->
                 "if the caller should regain access, unblock the certificate on the Security page,"
                         + " or issue a new certificate";
-            case KEY_REVOKED, KEY_NOT_ENROLLED ->
+            case KEY_NOT_ENROLLED -> of(EnrollmentRefusedException.Reason.NOT_ENROLLED);
+            case KEY_SUPERSEDED -> of(EnrollmentRefusedException.Reason.KEY_REPLACED);
+            case KEY_REVOKED ->
                 "if the caller should regain access, remove its identity if it is revoked, and enroll it again with a"
                         + " new join token and an empty credentials directory";
             case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";
@@ -161,9 +161,14 @@ public final class Remedies {
             case KUBERNETES_TOKEN_REFUSED ->
                 "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
                         + " namespace's Settings tab";
-            case NOT_ENROLLED, KEY_EXPIRED -> "if the caller should have access, enroll it again with a new join token";
-            case KEY_IN_USE, KEY_REPLACED, IDENTITY_IN_USE ->
-                "if the caller should have access, enroll it with a new join token and an empty credentials directory";
+            case NOT_ENROLLED, IDENTITY_IN_USE ->
+                "keep the machine's data and credentials. If it should have its ID again, enroll it with a join token"
+                        + " for that ID, which locks out any other machine with the ID";
+            case KEY_REPLACED ->
+                "stop the client that has the old key. To use its machine again, enroll an empty credentials directory";
+            case KEY_EXPIRED -> "if the caller should have access, enroll it again with a new join token";
+            case KEY_IN_USE ->
+                "use a join token for the ID that the machine already has, or an empty credentials directory";
             case IDENTITY_REVOKED ->
                 "if the caller should regain access, remove its identity on the namespace's Nodes tab, and enroll"
                         + " it again with a new join token and an empty credentials directory";

@@ -91,7 +91,8 @@ public final class Enrollment {
     /**
      * Makes sure that the directory is enrolled in the token's namespace. An enrolled directory is first {@linkplain
      * #verify verified}, and uses the token only if a gateway responds that its key is unknown or has expired. It then
-     * keeps its key and its identity. The gateway refuses that if either was revoked, or another key has the identity.
+     * keeps its key and its identity. The gateway refuses that if either was revoked, or the key was replaced. If
+     * another key has the identity, the token must be for that identity alone.
      *
      * <p>A request with the token is retried until the timeout if it fails transiently. A failure changes no existing
      * file, and the call can be repeated.

@@ -234,7 +234,7 @@ public final class Connections {
                                 "Disconnecting {} because its certificate is no longer valid: {}",
                                 connection.caller(),
                                 e.getMessage());
-                RefusedException reply = cause == Reason.KEY_NOT_ENROLLED
+                RefusedException reply = cause == Reason.KEY_NOT_ENROLLED || cause == Reason.KEY_SUPERSEDED
                         ? Refusal.CREDENTIAL_REVOKED.because("this key is no longer enrolled: " + e.getMessage())
                         : RefusedException.certificateRevoked();
                 throw close(connection, reply.diagnosedAs(cause, e.getMessage()));

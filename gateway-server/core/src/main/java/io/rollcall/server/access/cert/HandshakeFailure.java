@@ -49,7 +49,9 @@ public record HandshakeFailure(
         CERTIFICATE_BLOCKED(true),
         /** An administrator has revoked the enrolled identity. */
         KEY_REVOKED(true),
-        /** The identity was removed, or has enrolled another key. */
+        /** The identity has enrolled a later key. */
+        KEY_SUPERSEDED(true),
+        /** The identity was removed, or the key is unknown, as after a restore. */
         KEY_NOT_ENROLLED(true),
         /** The certificate violates a CA's path length, name or key usage constraint (RFC 5280 §6.1). */
         CERTIFICATE_CONSTRAINT(true),

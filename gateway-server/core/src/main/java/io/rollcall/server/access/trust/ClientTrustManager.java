@@ -132,10 +132,18 @@ public final class ClientTrustManager extends ChainTrustManager {
         }
         EnrolledKeys keys = policy.enrolledKeys().orElse(null);
         if (keys != null && !keys.contains(id.caller(), chain[0].getPublicKey())) {
-            throw keys.isRevoked(id.caller(), chain[0].getPublicKey())
-                    ? new CertificateRefusedException(Reason.KEY_REVOKED, "an administrator has revoked the key")
-                    : new CertificateRefusedException(
-                            Reason.KEY_NOT_ENROLLED, "the identity was removed, or has enrolled another key");
+            throw switch (keys.absenceOf(id.caller(), chain[0].getPublicKey())) {
+                case REVOKED ->
+                    new CertificateRefusedException(Reason.KEY_REVOKED, "an administrator has revoked the key");
+                case SUPERSEDED ->
+                    new CertificateRefusedException(
+                            Reason.KEY_SUPERSEDED, "the identity has enrolled another key since this one");
+                case REMOVED -> new CertificateRefusedException(Reason.KEY_NOT_ENROLLED, "the identity was removed");
+                case UNKNOWN ->
+                    new CertificateRefusedException(
+                            Reason.KEY_NOT_ENROLLED,
+                            "the key is unknown, as after a restore of the gateway or a removal");
+            };
         }
         cache.put(chainHash, validation);
         return validation;

@@ -7,11 +7,21 @@ import java.util.Optional;
 
 /** Decides which key each identity of a managed namespace may use (E4). Called on event loops, so it must not block. */
 public interface EnrolledKeys {
+    /** The reason why a key is not enrolled. */
+    enum Absence {
+        REVOKED,
+        /** The identity has enrolled a later key. */
+        SUPERSEDED,
+        REMOVED,
+        /** The key has no record, as after a restore. It may be newer than the identity's enrolled key. */
+        UNKNOWN
+    }
+
     /** Returns the fingerprint of the caller's key, or empty if the caller is revoked or is not enrolled. */
     Optional<String> fingerprintOf(Caller caller);
 
-    /** Returns whether an administrator has revoked this key. A key that is only unknown is not revoked. */
-    boolean isRevoked(Caller caller, PublicKey key);
+    /** Returns why a key is refused. Call this only if {@link #contains} is false. */
+    Absence absenceOf(Caller caller, PublicKey key);
 
     default boolean contains(Caller caller, PublicKey key) {
         return fingerprintOf(caller).equals(Optional.of(KeyFingerprint.of(key)));

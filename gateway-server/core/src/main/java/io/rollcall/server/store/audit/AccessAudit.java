@@ -66,6 +66,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
             HandshakeFailure.Reason.CERTIFICATE_REVOKED,
             HandshakeFailure.Reason.CERTIFICATE_BLOCKED,
             HandshakeFailure.Reason.KEY_REVOKED,
+            HandshakeFailure.Reason.KEY_SUPERSEDED,
             HandshakeFailure.Reason.KEY_NOT_ENROLLED);
 
     private final AuditTrail trail;

@@ -146,9 +146,12 @@ public final class Enroller {
             if (known.isPresent()) {
                 IdentityRules.requireNotBlocked(known.get());
             }
-            throw Reason.NOT_ENROLLED.because(
-                    "this key is not enrolled as " + claimed + ": the identity was removed, the"
-                            + " namespace was deleted, or the gateway was restored; enroll the directory again with a new join token");
+            String cause = known.isPresent()
+                    ? "the identity was removed"
+                    : "the gateway was restored, or the identity or its namespace was removed";
+            // An unproven request must not put a tenant's name into the audit log (I1).
+            throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": " + cause + "; "
+                    + IdentityRules.readmissionAdvice("NAMESPACE", claimed));
         }
         attempt.concerns(claimed);
         accept(namespace.orElseThrow(), attempt);

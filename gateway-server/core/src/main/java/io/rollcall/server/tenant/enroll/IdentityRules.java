@@ -3,12 +3,21 @@ package io.rollcall.server.tenant.enroll;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledKey;
+import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /** The rules for an identity that apply whichever proof a request has. */
-final class IdentityRules {
+public final class IdentityRules {
     private IdentityRules() {}
+
+    /** Returns the advice for a key that is neither enrolled nor blocked, which clients and the console both show. */
+    public static String readmissionAdvice(String namespace, IdentityName name) {
+        String option = name.nodeId().isPresent() ? "node-id" : name.kind().label();
+        return "keep the machine's data and credentials. If it should be " + name + ", run 'rollcall join-token create "
+                + namespace + " --" + option + " " + name.name() + "', and pass the token to 'rollcall enroll' on the"
+                + " machine. This locks out any other machine with that ID";
+    }
 
     static void requireNotRevoked(EnrolledIdentity identity) throws EnrollmentRefusedException {
         if (identity.revocation() != null) {
@@ -27,7 +36,7 @@ final class IdentityRules {
         }
         if (key.replaced()) {
             throw Reason.KEY_REPLACED.because("another key has replaced this key as " + key.identity()
-                    + "; if this machine should still have access, enroll it in an empty credentials directory");
+                    + "; stop this client. To use the machine again, enroll an empty credentials directory");
         }
     }
 

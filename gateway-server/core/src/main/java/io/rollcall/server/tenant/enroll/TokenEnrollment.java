@@ -54,8 +54,8 @@ final class TokenEnrollment {
     /** The same refusal covers all causes, so that a client without a token cannot find out which namespaces exist. */
     static EnrollmentRefusedException unknownToken() {
         return Reason.JOIN_TOKEN_UNKNOWN.because("the gateway has no such join token: it was copied incorrectly, it"
-                + " expired more than a week ago, or its namespace was deleted; create a new one with 'rollcall join-token"
-                + " create'");
+                + " expired more than a week ago, its namespace was deleted, or the gateway was restored; create a new"
+                + " one with 'rollcall join-token create'");
     }
 
     /**
@@ -95,7 +95,7 @@ final class TokenEnrollment {
         IdentityName required = kept == null ? token.options().identity() : kept;
         IdentityName name = chooseName(namespace, token, required);
         attempt.concerns(name);
-        if (required != null && known == null && mayReclaim(namespace, name, kept != null)) {
+        if (required != null && known == null && mayReclaim(namespace, name, token)) {
             collector.reclaim(namespace, name::equals);
         }
         EnrolledIdentity previous = required == null
@@ -103,16 +103,12 @@ final class TokenEnrollment {
                 : identities.findLatest(namespace.ref(), name).orElse(null);
         if (previous == null) {
             collector.makeSpace(namespace);
-        } else if (kept != null) {
-            requireHolder(previous, attempt);
         } else {
             IdentityRules.requireNotRevoked(previous);
-            if (previous.ephemeral()) {
-                throw Reason.NO_FREE_NODE_ID.because(
-                        name + " belongs to an ephemeral node until that node is gone and its"
-                                + " certificate has expired; retry then, or create a join token for another id");
+            if (!previous.key().equals(attempt.key())) {
+                requireReplaceable(previous, token);
+                attempt.detail("replaced_key", previous.key());
             }
-            attempt.detail("replaced_key", previous.key());
         }
         EnrolledIdentity identity = attempt.newIdentity(name, token, null, clock.instant());
         audit.enroll(attempt, () -> identities.enroll(token, known, previous, identity));
@@ -120,13 +116,13 @@ final class TokenEnrollment {
     }
 
     /**
-     * A returning directory displaces only an expired key, because an ephemeral holder may merely have lost the gateway
+     * A token for a range displaces only an expired key, because an ephemeral holder may merely have lost the gateway
      * (E6). A token for one identity replaces a holder that is not ephemeral, which blocks that holder's key.
      */
-    private boolean mayReclaim(ManagedNamespace namespace, IdentityName name, boolean isReturning) {
+    private boolean mayReclaim(ManagedNamespace namespace, IdentityName name, JoinTokenRecord token) {
         return identities
                 .find(namespace.ref(), name)
-                .filter(holder -> isReturning
+                .filter(holder -> token.options().identity() == null
                         ? holder.state(clock.instant()) == EnrolledIdentity.State.EXPIRED
                         : holder.ephemeral())
                 .isPresent();
@@ -143,18 +139,25 @@ final class TokenEnrollment {
         IdentityRules.requireNotBlocked(key);
         Optional<EnrolledIdentity> identity = identities.findLatest(key.namespace(), key.identity());
         if (identity.isPresent()) {
-            requireHolder(identity.get(), attempt);
+            IdentityRules.requireNotRevoked(identity.get());
         }
         requirePermits(token, key.identity());
-        return identity.filter(found -> found.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
+        return identity.filter(found ->
+                found.key().equals(key.key()) && found.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
     }
 
-    /** Applies even with a token for this very identity, so that a replaced machine cannot displace its successor. */
-    private static void requireHolder(EnrolledIdentity identity, Attempt attempt) throws EnrollmentRefusedException {
-        IdentityRules.requireNotRevoked(identity);
-        if (!identity.key().equals(attempt.key())) {
-            throw Reason.IDENTITY_IN_USE.because("another key is enrolled as " + identity.name()
-                    + "; if this machine should still have access, enroll it in an empty credentials directory");
+    /** Only a token that names the identity shows that an administrator wants its key replaced (E1). */
+    private static void requireReplaceable(EnrolledIdentity holder, JoinTokenRecord token)
+            throws EnrollmentRefusedException {
+        if (token.options().identity() == null) {
+            throw Reason.IDENTITY_IN_USE.because("another key is enrolled as " + holder.name() + "; "
+                    + IdentityRules.readmissionAdvice(token.namespace().name(), holder.name())
+                    + ". For a new ID, enroll an empty credentials directory");
+        }
+        if (holder.ephemeral()) {
+            throw Reason.NO_FREE_NODE_ID.because(
+                    holder.name() + " belongs to an ephemeral node until that node is gone and its"
+                            + " certificate has expired; retry then, or create a join token for another id");
         }
     }
 

@@ -95,15 +95,22 @@ public final class Identities {
             }
 
             @Override
-            public boolean isRevoked(Caller caller, PublicKey publicKey) {
+            public Absence absenceOf(Caller caller, PublicKey publicKey) {
                 String key = KeyFingerprint.of(publicKey);
-                return find(namespace, caller)
-                                .filter(found -> found.revocation() != null
-                                        && found.key().equals(key))
-                                .isPresent()
-                        || keys.get(namespace.key(key))
-                                .filter(EnrolledKey::revoked)
-                                .isPresent();
+                EnrolledIdentity holder = find(namespace, caller).orElse(null);
+                EnrolledKey known = findCachedKey(namespace, key).orElse(null);
+                if ((holder != null
+                                && holder.revocation() != null
+                                && holder.key().equals(key))
+                        || (known != null && known.revoked())) {
+                    return Absence.REVOKED;
+                }
+                if (known == null) {
+                    // The earlier keys of a pod have no record.
+                    return holder != null && holder.pod() != null ? Absence.SUPERSEDED : Absence.UNKNOWN;
+                }
+                // The new holder can be visible before the old key is marked as replaced.
+                return known.replaced() || holder != null ? Absence.SUPERSEDED : Absence.REMOVED;
             }
         };
     }
