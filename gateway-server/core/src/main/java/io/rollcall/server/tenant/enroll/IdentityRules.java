@@ -14,9 +14,10 @@ public final class IdentityRules {
     /** Returns the advice for a key that is neither enrolled nor blocked, which clients and the console both show. */
     public static String readmissionAdvice(String namespace, IdentityName name) {
         String option = name.nodeId().isPresent() ? "node-id" : name.kind().label();
+        String arguments = namespace + " --" + option + " " + name.name();
         return "keep the machine's data and credentials. If it should be " + name + ", run 'rollcall join-token create "
-                + namespace + " --" + option + " " + name.name() + "', and pass the token to 'rollcall enroll' on the"
-                + " machine. This locks out any other machine with that ID";
+                + arguments + "', and pass the token to 'rollcall enroll' on the machine. This locks out any other"
+                + " machine with that ID";
     }
 
     static void requireNotRevoked(EnrolledIdentity identity) throws EnrollmentRefusedException {
