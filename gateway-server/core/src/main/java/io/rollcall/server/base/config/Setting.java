@@ -39,14 +39,6 @@ public final class Setting<T> {
     /** All settings. The constructor adds each of the setting constants below to this list. */
     private static final List<Setting<?>> DECLARED = new ArrayList<>();
 
-    /** Specifies when a changed value in the configuration file takes effect. */
-    enum ReloadMode {
-        /** The change requires a restart. */
-        AT_START,
-        /** The change takes effect on reload. */
-        LIVE
-    }
-
     /** Parses a value, resolving relative paths against the given directory. */
     @FunctionalInterface
     private interface Parser<T> {
@@ -54,62 +46,53 @@ public final class Setting<T> {
     }
 
     public static final Setting<Boolean> DEV = flag(
-            "dev", ReloadMode.LIVE, "Accept development CAs, and allow etcd without TLS. Never use it in production.");
+                    "dev", "Accept development CAs, and allow etcd without TLS. Never use it in production.")
+            .reloadable();
     public static final Setting<String> HOST = new Setting<>(
             "host",
-            ReloadMode.AT_START,
             "localhost",
             (text, directory) -> host(text, Host::canonical),
             "Host name or IP address on which all ports listen.",
             "HOST");
     public static final Setting<Integer> PORT = number(
             "port",
-            ReloadMode.AT_START,
             "8090",
             0,
             65535,
             "Port for gRPC requests from nodes, operators and readers. Use 0 to pick a free port.");
     public static final Setting<Integer> CONSOLE_PORT = number(
             "console-port",
-            ReloadMode.AT_START,
             "8443",
             0,
             65535,
             "HTTPS port for the web console, its API, metrics and health probes. Use 0 to pick a free port.");
 
-    public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = new Setting<>(
+    public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = listOf(
             "proxy-protocol-from",
-            ReloadMode.AT_START,
             "",
-            (text, directory) -> networks(text),
+            Network::parse,
             "Comma-separated IP addresses or CIDR ranges of load balancers whose connections start with a"
-                    + " PROXY protocol header.",
-            "LIST");
+                    + " PROXY protocol header.");
 
-    public static final Setting<List<String>> PROXY_PROTOCOL_PORTS = new Setting<>(
+    public static final Setting<List<String>> PROXY_PROTOCOL_PORTS = listOf(
             "proxy-protocol-ports",
-            ReloadMode.AT_START,
             "node",
-            (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "enroll"))),
+            port -> oneOf(port, List.of("node", "console", "enroll")),
             "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only"
-                    + " if the load balancers add a header to every connection to it.",
-            "LIST");
+                    + " if the load balancers add a header to every connection to it.");
 
     public static final Setting<Path> DATA_DIR =
-            path("data-dir", ReloadMode.AT_START, "./data", "Directory for the embedded store and the audit log.");
+            path("data-dir", "./data", "Directory for the embedded store and the audit log.");
     public static final Setting<String> STORE = oneOf(
             "store",
-            ReloadMode.AT_START,
             "sqlite",
             List.of("sqlite", "etcd", "memory"),
             "Storage backend. Several gateways can share 'etcd', and 'memory' is lost on restart.");
-    public static final Setting<List<EtcdEndpoint>> ETCD_ENDPOINTS = new Setting<>(
+    public static final Setting<List<EtcdEndpoint>> ETCD_ENDPOINTS = listOf(
             "etcd-endpoints",
-            ReloadMode.AT_START,
             "",
-            (text, directory) -> list(text, EtcdEndpoint::parse),
-            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.",
-            "LIST");
+            EtcdEndpoint::parse,
+            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.");
     /** The value is empty if the gateway connects to etcd without TLS. */
     public static final Setting<Optional<Path>> ETCD_CA =
             optionalPath("etcd-ca", "PEM file with the CAs that verify etcd. Only dev mode can connect without it.");
@@ -125,40 +108,34 @@ public final class Setting<T> {
 
     public static final Setting<String> ETCD_PREFIX = new Setting<>(
             "etcd-prefix",
-            ReloadMode.AT_START,
             "/rollcall/",
             (text, directory) -> prefix(text),
             "Prefix of the gateways' keys in etcd. Must end with a slash.",
             "TEXT");
     public static final Setting<String> ETCD_COMPACT = oneOf(
             "etcd-compact",
-            ReloadMode.AT_START,
             "auto",
             List.of("auto", "on", "off"),
             "Whether the gateways compact etcd history that is older than ten minutes. With 'auto', they do so unless"
                     + " etcd contains other keys.");
     public static final Setting<Duration> CLUSTER_LEASE_TTL = duration(
                     "cluster-lease-ttl",
-                    ReloadMode.AT_START,
                     "5s",
                     "2s",
                     "1m",
                     "Lifetime of a gateway's etcd lease, in whole seconds. When it expires, other gateways take over.")
             .clusterWide();
     /** If the value is empty, the grace period is one heartbeat interval, but at most five seconds. */
-    public static final Setting<Optional<Duration>> CLUSTER_GRACE = new Setting<Optional<Duration>>(
+    public static final Setting<Optional<Duration>> CLUSTER_GRACE = optional(
                     "cluster-grace",
-                    ReloadMode.AT_START,
-                    "",
-                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(duration(text, "0s", "1h")),
+                    DURATION,
+                    text -> duration(text, "0s", "1h"),
                     "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
-                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.",
-                    DURATION)
+                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.")
             .clusterWide();
 
     public static final Setting<Integer> PEER_PORT = number(
             "peer-port",
-            ReloadMode.AT_START,
             "8092",
             0,
             65535,
@@ -166,18 +143,15 @@ public final class Setting<T> {
                     + " free port.");
 
     /** If the value is empty, the gateway derives the host from {@link #HOST}. */
-    public static final Setting<Optional<String>> ADVERTISE_HOST = new Setting<>(
+    public static final Setting<Optional<String>> ADVERTISE_HOST = optional(
             "advertise-host",
-            ReloadMode.AT_START,
-            "",
-            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(host(text, Host::advertisable)),
+            "HOST",
+            text -> host(text, Host::advertisable),
             "Host at which other gateways reach this one. Defaults to host or, if that is a wildcard, to the"
-                    + " machine's fully qualified name or else the address from which it reaches etcd.",
-            "HOST");
+                    + " machine's fully qualified name or else the address from which it reaches etcd.");
 
     public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
             "advertise-ports",
-            ReloadMode.AT_START,
             "",
             (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
             "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092.",
@@ -198,28 +172,22 @@ public final class Setting<T> {
             optionalPath("peer-crl", "PEM or DER file with the CRLs for peer-ca.");
 
     public static final Setting<Duration> AUDIT_RETENTION =
-            duration("audit-retention", ReloadMode.AT_START, "30d", "1m", "3660d", "How long to retain audit records.");
-    public static final Setting<Long> AUDIT_MAX_SIZE = size(
-            "audit-max-size",
-            ReloadMode.AT_START,
-            "2GiB",
-            "16KiB",
-            "4096GiB",
-            "Maximum database space for the audit log.");
-    public static final Setting<Boolean> AUDIT_STDOUT = flag(
-            "audit-stdout", ReloadMode.AT_START, "Also write each audit record to standard output as a line of JSON.");
+            duration("audit-retention", "30d", "1m", "3660d", "How long to retain audit records.");
+    public static final Setting<Long> AUDIT_MAX_SIZE =
+            size("audit-max-size", "2GiB", "16KiB", "4096GiB", "Maximum database space for the audit log.");
+    public static final Setting<Boolean> AUDIT_STDOUT =
+            flag("audit-stdout", "Also write each audit record to standard output as a line of JSON.");
     public static final Setting<String> LOG_LEVEL = new Setting<>(
-            "log-level",
-            ReloadMode.LIVE,
-            "info",
-            (text, directory) -> logLevel(text),
-            "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
-            "TEXT");
-    public static final Setting<String> LOG_FORMAT = oneOf(
-            "log-format", ReloadMode.AT_START, "text", List.of("text", "json"), "Format of the log on standard error.");
+                    "log-level",
+                    "info",
+                    (text, directory) -> logLevel(text),
+                    "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
+                    "TEXT")
+            .reloadable();
+    public static final Setting<String> LOG_FORMAT =
+            oneOf("log-format", "text", List.of("text", "json"), "Format of the log on standard error.");
     public static final Setting<Duration> HEARTBEAT_INTERVAL = duration(
                     "heartbeat-interval",
-                    ReloadMode.AT_START,
                     "30s",
                     "20ms",
                     "1h",
@@ -227,7 +195,6 @@ public final class Setting<T> {
             .clusterWide();
     public static final Setting<Duration> NODE_TIMEOUT = duration(
                     "node-timeout",
-                    ReloadMode.AT_START,
                     "300s",
                     "100ms",
                     Durations.format(LeaseTiming.MAX_TIMEOUT),
@@ -235,86 +202,76 @@ public final class Setting<T> {
                             + " a new managed namespace gets six times heartbeat-interval, but at least 30s.")
             .clusterWide();
     /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
-    public static final Setting<Optional<Duration>> SUSPECT_AFTER = new Setting<Optional<Duration>>(
+    public static final Setting<Optional<Duration>> SUSPECT_AFTER = optional(
                     "suspect-after",
-                    ReloadMode.AT_START,
-                    "",
-                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(text)),
+                    DURATION,
+                    Durations::parse,
                     "Time without a heartbeat after which a node is suspected. Must not exceed node-timeout. Defaults"
-                            + " to 2.5 times heartbeat-interval. Scales with a namespace's own interval.",
-                    DURATION)
+                            + " to 2.5 times heartbeat-interval. Scales with a namespace's own interval.")
             .clusterWide();
 
     public static final Setting<Duration> FAILED_RETENTION = duration(
-                    "failed-retention",
-                    ReloadMode.AT_START,
-                    "1h",
-                    "0s",
-                    "30d",
-                    "How long a failed node remains listed.")
+                    "failed-retention", "1h", "0s", "30d", "How long a failed node remains listed.")
             .clusterWide();
     public static final Setting<String> BOOTSTRAP_POLICY = oneOf(
-            "bootstrap-policy",
-            ReloadMode.LIVE,
-            "once",
-            List.of("once", "when-empty"),
-            "Whether a cluster bootstraps again only after a reset, or also when no ready member is left. Never use"
-                    + " when-empty for a cluster with disks. Only namespaces in the configuration file follow later"
-                    + " changes.");
+                    "bootstrap-policy",
+                    "once",
+                    List.of("once", "when-empty"),
+                    "Whether a cluster bootstraps again only after a reset, or also when no ready member is left. Never use"
+                            + " when-empty for a cluster with disks. Only namespaces in the configuration file follow later"
+                            + " changes.")
+            .reloadable();
     public static final Setting<Duration> STREAM_GRACE = duration(
                     "stream-grace",
-                    ReloadMode.AT_START,
                     "2s",
                     "0s",
                     "1h",
                     "Time that a node has to reconnect after its heartbeat stream breaks, before it is suspected.")
             .clusterWide();
     public static final Setting<Path> TLS_CERTIFICATE = path(
-            "tls-certificate",
-            ReloadMode.LIVE,
-            null,
-            "PEM file with the gateway's server certificate chain. Not needed if tls-ca-key-file is set.");
+                    "tls-certificate",
+                    null,
+                    "PEM file with the gateway's server certificate chain. Not needed if tls-ca-key-file is set.")
+            .reloadable();
     public static final Setting<Path> TLS_KEY_FILE = path(
-            "tls-key-file",
-            ReloadMode.LIVE,
-            null,
-            "PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if tls-ca-key-file is"
-                    + " set.");
+                    "tls-key-file",
+                    null,
+                    "PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if tls-ca-key-file is"
+                            + " set.")
+            .reloadable();
     public static final Setting<String> TRUST_DOMAIN = text(
-                    "trust-domain", ReloadMode.LIVE, null, "SPIFFE trust domain of all client certificates.")
-            .clusterWide();
+                    "trust-domain", null, "SPIFFE trust domain of all client certificates.")
+            .clusterWide()
+            .reloadable();
     public static final Setting<String> AUDIENCE = text(
-                    "audience",
-                    ReloadMode.LIVE,
-                    "rollcall-gateway",
-                    "Value that the aud claim of every token must contain.")
-            .clusterWide();
+                    "audience", "rollcall-gateway", "Value that the aud claim of every token must contain.")
+            .clusterWide()
+            .reloadable();
     public static final Setting<Duration> MAX_TOKEN_LIFETIME = duration(
                     "max-token-lifetime",
-                    ReloadMode.LIVE,
                     "1h",
                     "1s",
                     "366d",
                     "Maximum lifetime of a token, measured from both its iat claim and the current time.")
-            .clusterWide();
+            .clusterWide()
+            .reloadable();
     public static final Setting<Duration> JWKS_REFRESH = duration(
-            "jwks-refresh",
-            ReloadMode.LIVE,
-            "60s",
-            "1s",
-            "1h",
-            "Interval at which token signing keys are fetched from JWKS URLs.");
+                    "jwks-refresh",
+                    "60s",
+                    "1s",
+                    "1h",
+                    "Interval at which token signing keys are fetched from JWKS URLs.")
+            .reloadable();
     public static final Setting<Duration> JWKS_OUTAGE_TOLERANCE = duration(
                     "jwks-outage-tolerance",
-                    ReloadMode.LIVE,
                     "1h",
                     "1s",
                     "7d",
                     "How long the last fetched signing keys remain valid while their JWKS URL is unavailable.")
-            .clusterWide();
+            .clusterWide()
+            .reloadable();
     public static final Setting<Duration> MAX_CONNECTION_AGE = duration(
             "max-connection-age",
-            ReloadMode.AT_START,
             "1h",
             "1s",
             "30d",
@@ -322,42 +279,29 @@ public final class Setting<T> {
 
     public static final Setting<Integer> MAX_CONNECTIONS = number(
             "max-connections",
-            ReloadMode.AT_START,
             "20000",
             1,
             1_000_000,
             "Maximum number of open connections on the node port. The default is lowered to fit the open file limit.");
     public static final Setting<String> TLS_MIN_VERSION = oneOf(
-                    "tls-min-version",
-                    ReloadMode.AT_START,
-                    "1.2",
-                    List.of("1.2", "1.3"),
-                    "Minimum TLS version accepted on the node port.")
+                    "tls-min-version", "1.2", List.of("1.2", "1.3"), "Minimum TLS version accepted on the node port.")
             .clusterWide();
-    public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
-            "handshake-timeout",
-            ReloadMode.AT_START,
-            "10s",
-            "100ms",
-            "2m",
-            "Maximum time for a TLS handshake on the node port.");
+    public static final Setting<Duration> HANDSHAKE_TIMEOUT =
+            duration("handshake-timeout", "10s", "100ms", "2m", "Maximum time for a TLS handshake on the node port.");
     public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = intSize(
             "max-certificate-chain-size",
-            ReloadMode.AT_START,
             "16KiB",
             "16KiB",
             "100KiB",
             "Maximum total size of a client's certificate chain.");
     public static final Setting<Integer> MAX_HEADER_SIZE = intSize(
             "max-header-size",
-            ReloadMode.AT_START,
             "8KiB",
             "5KiB",
             "64KiB",
             "Maximum total size of the headers of one call, including the token.");
     public static final Setting<Duration> KEEPALIVE_MIN_TIME = duration(
             "keepalive-min-time",
-            ReloadMode.AT_START,
             "10s",
             "1s",
             "1h",
@@ -367,7 +311,6 @@ public final class Setting<T> {
             // The minimum is ten seconds, because gRPC does not send keepalive pings more often than that.
             duration(
                     "keepalive-interval",
-                    ReloadMode.AT_START,
                     "60s",
                     "10s",
                     "1h",
@@ -381,28 +324,25 @@ public final class Setting<T> {
 
     public static final Setting<Integer> ENROLL_PORT = number(
             "enroll-port",
-            ReloadMode.AT_START,
             Integer.toString(JoinToken.DEFAULT_PORT),
             0,
             65535,
             "HTTPS port on which nodes enroll and renew their credentials. Open only if master-key-file is set. Use 0 to"
                     + " pick a free port.");
-    public static final Setting<List<PublicAddress>> PUBLIC_ADDRESSES = new Setting<>(
-            "public-addresses",
-            ReloadMode.LIVE,
-            "",
-            (text, directory) -> list(text, PublicAddress::parse),
-            "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Required if"
-                    + " master-key-file is set.",
-            "LIST");
-    public static final Setting<List<PublicAddress>> ENROLL_ADDRESSES = new Setting<>(
-            "enroll-addresses",
-            ReloadMode.LIVE,
-            "",
-            (text, directory) -> list(text, PublicAddress::parse),
-            "Comma-separated addresses of the enrollment port, each as HOST or HOST:PORT. Defaults to the hosts of"
-                    + " public-addresses, with enroll-port.",
-            "LIST");
+    public static final Setting<List<PublicAddress>> PUBLIC_ADDRESSES = listOf(
+                    "public-addresses",
+                    "",
+                    PublicAddress::parse,
+                    "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Required if"
+                            + " master-key-file is set.")
+            .reloadable();
+    public static final Setting<List<PublicAddress>> ENROLL_ADDRESSES = listOf(
+                    "enroll-addresses",
+                    "",
+                    PublicAddress::parse,
+                    "Comma-separated addresses of the enrollment port, each as HOST or HOST:PORT. Defaults to the hosts of"
+                            + " public-addresses, with enroll-port.")
+            .reloadable();
     public static final Setting<Optional<Path>> TLS_CA = optionalPath(
             "tls-ca",
             "PEM file with the CAs with which enrolled nodes verify the gateway. Changes are reloaded. Required if"
@@ -413,30 +353,28 @@ public final class Setting<T> {
             "PEM file with the private key of the first certificate in tls-ca. With this key, the gateway issues and"
                     + " renews its own tls-certificate and peer-certificate, unless they are set.");
 
-    public static final Setting<Optional<String>> FORCE_TLS_CA = new Setting<>(
-            "force-tls-ca",
-            ReloadMode.LIVE,
-            "",
-            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(text),
-            "ID of a CA whose server certificate is used even if that locks out enrolled nodes.",
-            "ID");
+    public static final Setting<Optional<String>> FORCE_TLS_CA = optional(
+                    "force-tls-ca",
+                    "ID",
+                    text -> text,
+                    "ID of a CA whose server certificate is used even if that locks out enrolled nodes.")
+            .reloadable();
 
     public static final Setting<Optional<Path>> CONSOLE_CERTIFICATE = optionalPath(
-            "console-certificate",
-            ReloadMode.LIVE,
-            "PEM file with a certificate chain for browsers, which only the console port presents.");
+                    "console-certificate",
+                    "PEM file with a certificate chain for browsers, which only the console port presents.")
+            .reloadable();
 
-    public static final Setting<Optional<Path>> CONSOLE_KEY_FILE =
-            optionalPath("console-key-file", ReloadMode.LIVE, "PEM file with the private key for console-certificate.");
+    public static final Setting<Optional<Path>> CONSOLE_KEY_FILE = optionalPath(
+                    "console-key-file", "PEM file with the private key for console-certificate.")
+            .reloadable();
 
     /** The value is empty if browsers connect directly to the console port. */
-    public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(
+    public static final Setting<Optional<URI>> CONSOLE_URL = optional(
             "console-url",
-            ReloadMode.AT_START,
-            "",
-            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.origin(text)),
-            "External HTTPS URL of a console behind a proxy, without a path.",
-            "URL");
+            "URL",
+            ConsoleValues::origin,
+            "External HTTPS URL of a console behind a proxy, without a path.");
 
     /** If the value is empty, the gateway generates a one-time password. */
     public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD_FILE = optionalPath(
@@ -445,14 +383,13 @@ public final class Setting<T> {
                     + " password to data-dir.");
 
     /** The value is in lowercase. */
-    public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = new Setting<>(
-            "admin-token-sha256",
-            ReloadMode.LIVE,
-            "",
-            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.sha256(text)),
-            "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
-                    + " all namespaces for 366 days, and removes the token that it imported before.",
-            "HASH");
+    public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = optional(
+                    "admin-token-sha256",
+                    "HASH",
+                    ConsoleValues::sha256,
+                    "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
+                            + " all namespaces for 366 days, and removes the token that it imported before.")
+            .reloadable();
 
     /** If the value is empty, the gateway generates a token. */
     public static final Setting<Optional<Path>> METRICS_TOKEN_FILE = optionalPath(
@@ -461,17 +398,15 @@ public final class Setting<T> {
                     + " not set, the gateway writes a token to data-dir.");
 
     /** The value is empty if OIDC sign-in is disabled. */
-    public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<Optional<URI>>(
+    public static final Setting<Optional<URI>> OIDC_ISSUER = optional(
                     "oidc-issuer",
-                    ReloadMode.AT_START,
-                    "",
-                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(issuer(text)),
-                    "Issuer URL of an OpenID Connect provider for console sign-in.",
-                    "URL")
+                    "URL",
+                    Setting::issuer,
+                    "Issuer URL of an OpenID Connect provider for console sign-in.")
             .clusterWide();
 
     public static final Setting<String> OIDC_CLIENT_ID =
-            text("oidc-client-id", ReloadMode.AT_START, "rollcall", "Client ID of the console at the OIDC provider.");
+            text("oidc-client-id", "rollcall", "Client ID of the console at the OIDC provider.");
 
     /** The value is empty if the console is a public OAuth client, which has no secret. */
     public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET_FILE = optionalPath(
@@ -484,7 +419,6 @@ public final class Setting<T> {
 
     public static final Setting<List<String>> OIDC_SCOPES = new Setting<>(
             "oidc-scopes",
-            ReloadMode.AT_START,
             "profile",
             (text, directory) -> ConsoleValues.scopes(text),
             "Comma-separated scopes to request from the OIDC provider, in addition to openid. Some providers send"
@@ -492,14 +426,12 @@ public final class Setting<T> {
             "LIST");
     public static final Setting<String> OIDC_GROUPS_CLAIM = text(
                     "oidc-groups-claim",
-                    ReloadMode.AT_START,
                     "groups",
                     "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
                             + " realm_access.roles.")
             .clusterWide();
     public static final Setting<List<RoleMapping>> OIDC_ROLES = new Setting<>(
                     "oidc-roles",
-                    ReloadMode.AT_START,
                     "",
                     (text, directory) -> RoleMapping.parse(text),
                     "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
@@ -515,49 +447,50 @@ public final class Setting<T> {
     static final String QUOTA_PREFIX = "quota-";
 
     public static final Setting<Integer> QUOTA_NODES = number(
-            "quota-nodes", ReloadMode.LIVE, "10000", 1, 10_000_000, "Maximum number of live nodes per namespace.");
+                    "quota-nodes", "10000", 1, 10_000_000, "Maximum number of live nodes per namespace.")
+            .reloadable();
     public static final Setting<Integer> QUOTA_CONNECTIONS = number(
-            "quota-connections",
-            ReloadMode.LIVE,
-            "10000",
-            1,
-            1_000_000,
-            "Maximum number of open connections per namespace on each gateway. The limits on watches, calls and"
-                    + " their memory are proportional to this value, but never lower than for 1000 connections.");
+                    "quota-connections",
+                    "10000",
+                    1,
+                    1_000_000,
+                    "Maximum number of open connections per namespace on each gateway. The limits on watches, calls and"
+                            + " their memory are proportional to this value, but never lower than for 1000 connections.")
+            .reloadable();
     public static final Setting<Integer> QUOTA_NODE_IDS = number(
-            "quota-node-ids",
-            ReloadMode.LIVE,
-            "100000",
-            1,
-            100_000_000,
-            "Maximum number of distinct node ids that a namespace may ever use.");
+                    "quota-node-ids",
+                    "100000",
+                    1,
+                    100_000_000,
+                    "Maximum number of distinct node ids that a namespace may ever use.")
+            .reloadable();
     public static final Setting<Long> QUOTA_METADATA = size(
-            "quota-metadata",
-            ReloadMode.LIVE,
-            "16MiB",
-            "0B",
-            "4GiB",
-            "Maximum total size of node metadata, capabilities and addresses per namespace.");
+                    "quota-metadata",
+                    "16MiB",
+                    "0B",
+                    "4GiB",
+                    "Maximum total size of node metadata, capabilities and addresses per namespace.")
+            .reloadable();
     public static final Setting<Integer> QUOTA_WRITE_RATE = number(
-            "quota-write-rate", ReloadMode.LIVE, "200", 1, 10_000_000, "Maximum writes per second per namespace.");
+                    "quota-write-rate", "200", 1, 10_000_000, "Maximum writes per second per namespace.")
+            .reloadable();
     public static final Setting<Integer> QUOTA_READ_RATE = number(
-            "quota-read-rate",
-            ReloadMode.LIVE,
-            "500",
-            1,
-            10_000_000,
-            "Maximum reads per second per namespace on each gateway. Heartbeats are not counted.");
+                    "quota-read-rate",
+                    "500",
+                    1,
+                    10_000_000,
+                    "Maximum reads per second per namespace on each gateway. Heartbeats are not counted.")
+            .reloadable();
 
     public static final Setting<Integer> QUOTA_NODE_WRITE_RATE = number(
-            "quota-node-write-rate",
-            ReloadMode.LIVE,
-            "1",
-            1,
-            10_000_000,
-            "Maximum writes per second from one node, with bursts of up to 60 seconds' worth.");
+                    "quota-node-write-rate",
+                    "1",
+                    1,
+                    10_000_000,
+                    "Maximum writes per second from one node, with bursts of up to 60 seconds' worth.")
+            .reloadable();
 
     private final String name;
-    private final ReloadMode reloadMode;
     private final @Nullable String defaultValue;
     private final Parser<T> parser;
     private final String help;
@@ -568,21 +501,17 @@ public final class Setting<T> {
      * during class initialization.
      */
     private boolean isClusterWide;
+    /** Only {@link #reloadable} assigns this field, during class initialization. */
+    private boolean isReloadable;
     /**
      * A description of the allowed values, for the documentation. Only {@link #withRange} assigns this field, during
      * class initialization.
      */
     private String range = "";
 
-    private Setting(
-            String name,
-            ReloadMode reloadMode,
-            @Nullable String defaultValue,
-            Parser<T> parser,
-            String help,
-            String valueLabel) {
+    private Setting(String name, @Nullable String defaultValue, Parser<T> parser, String help, String valueLabel) {
+
         this.name = name;
-        this.reloadMode = reloadMode;
         this.defaultValue = defaultValue;
         this.parser = parser;
         this.help = help;
@@ -596,6 +525,12 @@ public final class Setting<T> {
      */
     private Setting<T> clusterWide() {
         isClusterWide = true;
+        return this;
+    }
+
+    /** Marks this setting as one whose changes take effect on reload. Other settings need a restart. */
+    private Setting<T> reloadable() {
+        isReloadable = true;
         return this;
     }
 
@@ -616,78 +551,70 @@ public final class Setting<T> {
         return isClusterWide;
     }
 
-    private static Setting<String> text(
-            String name, ReloadMode reloadMode, @Nullable String defaultValue, String help) {
-        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> notEmpty(text), help, "TEXT");
+    private static Setting<String> text(String name, @Nullable String defaultValue, String help) {
+        return new Setting<>(name, defaultValue, (text, directory) -> notEmpty(text), help, "TEXT");
     }
 
-    private static Setting<Path> path(String name, ReloadMode reloadMode, @Nullable String defaultValue, String help) {
-        return new Setting<>(name, reloadMode, defaultValue, Setting::path, help, "PATH");
+    private static Setting<Path> path(String name, @Nullable String defaultValue, String help) {
+        return new Setting<>(name, defaultValue, Setting::path, help, "PATH");
     }
 
     /** Declares a path setting whose value is empty if it is not set. */
     private static Setting<Optional<Path>> optionalPath(String name, String help) {
-        return optionalPath(name, ReloadMode.AT_START, help);
-    }
 
-    private static Setting<Optional<Path>> optionalPath(String name, ReloadMode reloadMode, String help) {
         return new Setting<>(
                 name,
-                reloadMode,
                 "",
                 (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(path(text, directory)),
                 help,
                 "PATH");
     }
 
-    private static Setting<Integer> number(
-            String name, ReloadMode reloadMode, String defaultValue, int min, int max, String help) {
-        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> number(text, min, max), help, "N")
+    private static Setting<Integer> number(String name, String defaultValue, int min, int max, String help) {
+        return new Setting<>(name, defaultValue, (text, directory) -> number(text, min, max), help, "N")
                 .withRange(min, max);
     }
 
-    private static Setting<Duration> duration(
-            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
+    private static Setting<Duration> duration(String name, String defaultValue, String min, String max, String help) {
+        return new Setting<>(name, defaultValue, (text, directory) -> duration(text, min, max), help, DURATION)
+                .withRange(min, max);
+    }
+
+    private static Setting<Long> size(String name, String defaultValue, String min, String max, String help) {
+        return new Setting<>(name, defaultValue, (text, directory) -> size(text, min, max), help, "SIZE")
+                .withRange(min, max);
+    }
+
+    private static Setting<Integer> intSize(String name, String defaultValue, String min, String max, String help) {
         return new Setting<>(
-                        name, reloadMode, defaultValue, (text, directory) -> duration(text, min, max), help, DURATION)
+                        name, defaultValue, (text, directory) -> Math.toIntExact(size(text, min, max)), help, "SIZE")
                 .withRange(min, max);
     }
 
-    private static Setting<Long> size(
-            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
-        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> size(text, min, max), help, "SIZE")
-                .withRange(min, max);
+    /** Declares a setting whose value is empty if it is not set. */
+    private static <V> Setting<Optional<V>> optional(
+            String name, String label, Function<String, V> parser, String help) {
+        Parser<Optional<V>> ifSet =
+                (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(parser.apply(text));
+        return new Setting<>(name, "", ifSet, help, label);
     }
 
-    private static Setting<Integer> intSize(
-            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
-        return new Setting<>(
-                        name,
-                        reloadMode,
-                        defaultValue,
-                        (text, directory) -> Math.toIntExact(size(text, min, max)),
-                        help,
-                        "SIZE")
-                .withRange(min, max);
+    private static <V> Setting<List<V>> listOf(
+            String name, String defaultValue, Function<String, V> parser, String help) {
+        return new Setting<>(name, defaultValue, (text, directory) -> list(text, parser), help, "LIST");
     }
 
-    private static Setting<Boolean> flag(String name, ReloadMode reloadMode, String help) {
-        return new Setting<>(name, reloadMode, "false", (text, directory) -> flag(text), help, BOOLEAN);
+    private static Setting<Boolean> flag(String name, String help) {
+        return new Setting<>(name, "false", (text, directory) -> flag(text), help, BOOLEAN);
     }
 
-    private static Setting<String> oneOf(
-            String name, ReloadMode reloadMode, String defaultValue, List<String> choices, String help) {
+    private static Setting<String> oneOf(String name, String defaultValue, List<String> choices, String help) {
         return new Setting<>(
                 name,
-                reloadMode,
                 defaultValue,
                 (text, directory) -> oneOf(text, choices),
                 help + " One of: " + String.join(", ", choices) + ".",
                 "TEXT");
-    }
-
-    private static List<Network> networks(String text) {
-        return list(text, Network::parse);
     }
 
     private static <A> List<A> list(String text, Function<String, A> parser) {
@@ -879,7 +806,7 @@ public final class Setting<T> {
 
     /** Returns whether a change takes effect without a restart. */
     boolean isReloadable() {
-        return reloadMode != ReloadMode.AT_START;
+        return isReloadable;
     }
 
     /** Returns whether the command-line option may be given without a value. */
