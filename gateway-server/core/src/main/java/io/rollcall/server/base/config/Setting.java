@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A gateway setting. The setting's name is its key in the configuration file, and the command-line option is the same
  * name prefixed with two dashes. The setting's value is read from {@link Settings}.
  *
- * <p>To add a setting, declare a constant in this class and list it in {@link SettingGroup}. The configuration file,
+ * <p>To add a setting, declare a constant among the others of its {@link SettingGroup}. The configuration file,
  * the command line, {@code --help} and reloading then support the setting automatically.
  *
  * @param <T> the type of the setting's value
@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
 public final class Setting<T> {
     /** Ends the name of every setting that names a secret's file, and of no other. */
     static final String SECRET_SUFFIX = "-file";
+
+    /**
+     * The name prefix of the per-namespace quota settings. A namespace can override a quota in its {@code quotas}
+     * section, where the key is the setting name without this prefix.
+     */
+    static final String QUOTA_PREFIX = "quota-";
 
     private static final String BOOLEAN = "BOOL";
     private static final String DURATION = "DURATION";
@@ -45,9 +51,30 @@ public final class Setting<T> {
         T parse(String text, Path directory);
     }
 
+    // General
+
+    public static final Setting<Path> DATA_DIR =
+            path("data-dir", "./data", "Directory for the embedded store and the audit log.");
+    public static final Setting<String> STORE = oneOf(
+            "store",
+            "sqlite",
+            List.of("sqlite", "etcd", "memory"),
+            "Storage backend. Several gateways can share 'etcd', and 'memory' is lost on restart.");
+    public static final Setting<String> LOG_LEVEL = new Setting<>(
+                    "log-level",
+                    "info",
+                    (text, directory) -> logLevel(text),
+                    "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
+                    "TEXT")
+            .reloadable();
+    public static final Setting<String> LOG_FORMAT =
+            oneOf("log-format", "text", List.of("text", "json"), "Format of the log on standard error.");
     public static final Setting<Boolean> DEV = flag(
                     "dev", "Accept development CAs, and allow etcd without TLS. Never use it in production.")
             .reloadable();
+
+    // Listeners
+
     public static final Setting<String> HOST = new Setting<>(
             "host",
             "localhost",
@@ -66,14 +93,12 @@ public final class Setting<T> {
             0,
             65535,
             "HTTPS port for the web console, its API, metrics and health probes. Use 0 to pick a free port.");
-
     public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = listOf(
             "proxy-protocol-from",
             "",
             Network::parse,
             "Comma-separated IP addresses or CIDR ranges of load balancers whose connections start with a"
                     + " PROXY protocol header.");
-
     public static final Setting<List<String>> PROXY_PROTOCOL_PORTS = listOf(
             "proxy-protocol-ports",
             "node",
@@ -81,153 +106,8 @@ public final class Setting<T> {
             "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only"
                     + " if the load balancers add a header to every connection to it.");
 
-    public static final Setting<Path> DATA_DIR =
-            path("data-dir", "./data", "Directory for the embedded store and the audit log.");
-    public static final Setting<String> STORE = oneOf(
-            "store",
-            "sqlite",
-            List.of("sqlite", "etcd", "memory"),
-            "Storage backend. Several gateways can share 'etcd', and 'memory' is lost on restart.");
-    public static final Setting<List<EtcdEndpoint>> ETCD_ENDPOINTS = listOf(
-            "etcd-endpoints",
-            "",
-            EtcdEndpoint::parse,
-            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.");
-    /** The value is empty if the gateway connects to etcd without TLS. */
-    public static final Setting<Optional<Path>> ETCD_CA =
-            optionalPath("etcd-ca", "PEM file with the CAs that verify etcd. Only dev mode can connect without it.");
-    /** The value is empty if the gateway presents no client certificate to etcd. */
-    public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
-            optionalPath("etcd-certificate", "PEM file with the gateway's client certificate for etcd.");
+    // TLS and authentication
 
-    public static final Setting<Optional<Path>> ETCD_KEY_FILE =
-            optionalPath("etcd-key-file", "PEM file with the private key for etcd-certificate.");
-    /** The value is empty if etcd does not use password authentication. */
-    public static final Setting<Optional<Path>> ETCD_LOGIN_FILE =
-            optionalPath("etcd-login-file", "File with the user:password for etcd.");
-
-    public static final Setting<String> ETCD_PREFIX = new Setting<>(
-            "etcd-prefix",
-            "/rollcall/",
-            (text, directory) -> prefix(text),
-            "Prefix of the gateways' keys in etcd. Must end with a slash.",
-            "TEXT");
-    public static final Setting<String> ETCD_COMPACT = oneOf(
-            "etcd-compact",
-            "auto",
-            List.of("auto", "on", "off"),
-            "Whether the gateways compact etcd history that is older than ten minutes. With 'auto', they do so unless"
-                    + " etcd contains other keys.");
-    public static final Setting<Duration> CLUSTER_LEASE_TTL = duration(
-                    "cluster-lease-ttl",
-                    "5s",
-                    "2s",
-                    "1m",
-                    "Lifetime of a gateway's etcd lease, in whole seconds. When it expires, other gateways take over.")
-            .clusterWide();
-    /** If the value is empty, the grace period is one heartbeat interval, but at most five seconds. */
-    public static final Setting<Optional<Duration>> CLUSTER_GRACE = optional(
-                    "cluster-grace",
-                    DURATION,
-                    text -> duration(text, "0s", "1h"),
-                    "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
-                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.")
-            .clusterWide();
-
-    public static final Setting<Integer> PEER_PORT = number(
-            "peer-port",
-            "8092",
-            0,
-            65535,
-            "Port to which other gateways forward writes and heartbeats. Open only if store is etcd. Use 0 to pick a"
-                    + " free port.");
-
-    /** If the value is empty, the gateway derives the host from {@link #HOST}. */
-    public static final Setting<Optional<String>> ADVERTISE_HOST = optional(
-            "advertise-host",
-            "HOST",
-            text -> host(text, Host::advertisable),
-            "Host at which other gateways reach this one. Defaults to host or, if that is a wildcard, to the"
-                    + " machine's fully qualified name or else the address from which it reaches etcd.");
-
-    public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
-            "advertise-ports",
-            "",
-            (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
-            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092.",
-            "LIST");
-
-    public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
-            "peer-certificate",
-            "PEM file with the certificate that this gateway presents to other gateways. Required if store is etcd,"
-                    + " unless tls-ca-key-file is set.");
-    public static final Setting<Optional<Path>> PEER_KEY_FILE =
-            optionalPath("peer-key-file", "PEM file with the private key for peer-certificate.");
-    public static final Setting<Optional<Path>> PEER_CA = optionalPath(
-            "peer-ca",
-            "PEM file with the CAs that verify other gateways. Required if store is etcd. Defaults to tls-ca if the"
-                    + " gateway issues both of its own certificates.");
-    /** The value is empty if no revocation list is configured for the certificates of other gateways. */
-    public static final Setting<Optional<Path>> PEER_CRL =
-            optionalPath("peer-crl", "PEM or DER file with the CRLs for peer-ca.");
-
-    public static final Setting<Duration> AUDIT_RETENTION =
-            duration("audit-retention", "30d", "1m", "3660d", "How long to retain audit records.");
-    public static final Setting<Long> AUDIT_MAX_SIZE =
-            size("audit-max-size", "2GiB", "16KiB", "4096GiB", "Maximum database space for the audit log.");
-    public static final Setting<Boolean> AUDIT_STDOUT =
-            flag("audit-stdout", "Also write each audit record to standard output as a line of JSON.");
-    public static final Setting<String> LOG_LEVEL = new Setting<>(
-                    "log-level",
-                    "info",
-                    (text, directory) -> logLevel(text),
-                    "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
-                    "TEXT")
-            .reloadable();
-    public static final Setting<String> LOG_FORMAT =
-            oneOf("log-format", "text", List.of("text", "json"), "Format of the log on standard error.");
-    public static final Setting<Duration> HEARTBEAT_INTERVAL = duration(
-                    "heartbeat-interval",
-                    "30s",
-                    "20ms",
-                    "1h",
-                    "Interval at which nodes send heartbeats. If not set, a new managed namespace gets 5s.")
-            .clusterWide();
-    public static final Setting<Duration> NODE_TIMEOUT = duration(
-                    "node-timeout",
-                    "300s",
-                    "100ms",
-                    Durations.format(LeaseTiming.MAX_TIMEOUT),
-                    "Time without a heartbeat after which a node fails. Must exceed heartbeat-interval. If not set,"
-                            + " a new managed namespace gets six times heartbeat-interval, but at least 30s.")
-            .clusterWide();
-    /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
-    public static final Setting<Optional<Duration>> SUSPECT_AFTER = optional(
-                    "suspect-after",
-                    DURATION,
-                    Durations::parse,
-                    "Time without a heartbeat after which a node is suspected. Must not exceed node-timeout. Defaults"
-                            + " to 2.5 times heartbeat-interval. Scales with a namespace's own interval.")
-            .clusterWide();
-
-    public static final Setting<Duration> FAILED_RETENTION = duration(
-                    "failed-retention", "1h", "0s", "30d", "How long a failed node remains listed.")
-            .clusterWide();
-    public static final Setting<String> BOOTSTRAP_POLICY = oneOf(
-                    "bootstrap-policy",
-                    "once",
-                    List.of("once", "when-empty"),
-                    "Whether a cluster bootstraps again only after a reset, or also when no ready member is left. Never use"
-                            + " when-empty for a cluster with disks. Only namespaces in the configuration file follow later"
-                            + " changes.")
-            .reloadable();
-    public static final Setting<Duration> STREAM_GRACE = duration(
-                    "stream-grace",
-                    "2s",
-                    "0s",
-                    "1h",
-                    "Time that a node has to reconnect after its heartbeat stream breaks, before it is suspected.")
-            .clusterWide();
     public static final Setting<Path> TLS_CERTIFICATE = path(
                     "tls-certificate",
                     null,
@@ -239,6 +119,25 @@ public final class Setting<T> {
                     "PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if tls-ca-key-file is"
                             + " set.")
             .reloadable();
+    public static final Setting<Optional<Path>> TLS_CA = optionalPath(
+            "tls-ca",
+            "PEM file with the CAs with which enrolled nodes verify the gateway. Changes are reloaded. Required if"
+                    + " master-key-file is set.");
+    /** The value is empty if the gateway issues none of its own certificates. */
+    public static final Setting<Optional<Path>> TLS_CA_KEY_FILE = optionalPath(
+            "tls-ca-key-file",
+            "PEM file with the private key of the first certificate in tls-ca. With this key, the gateway issues and"
+                    + " renews its own tls-certificate and peer-certificate, unless they are set.");
+
+    public static final Setting<Optional<String>> FORCE_TLS_CA = optional(
+                    "force-tls-ca",
+                    "ID",
+                    text -> text,
+                    "ID of a CA whose server certificate is used even if that locks out enrolled nodes.")
+            .reloadable();
+    public static final Setting<String> TLS_MIN_VERSION = oneOf(
+                    "tls-min-version", "1.2", List.of("1.2", "1.3"), "Minimum TLS version accepted on the node port.")
+            .clusterWide();
     public static final Setting<String> TRUST_DOMAIN = text(
                     "trust-domain", null, "SPIFFE trust domain of all client certificates.")
             .clusterWide()
@@ -270,51 +169,8 @@ public final class Setting<T> {
                     "How long the last fetched signing keys remain valid while their JWKS URL is unavailable.")
             .clusterWide()
             .reloadable();
-    public static final Setting<Duration> MAX_CONNECTION_AGE = duration(
-            "max-connection-age",
-            "1h",
-            "1s",
-            "30d",
-            "Time after which a client must reconnect, with 10 percent jitter.");
 
-    public static final Setting<Integer> MAX_CONNECTIONS = number(
-            "max-connections",
-            "20000",
-            1,
-            1_000_000,
-            "Maximum number of open connections on the node port. The default is lowered to fit the open file limit.");
-    public static final Setting<String> TLS_MIN_VERSION = oneOf(
-                    "tls-min-version", "1.2", List.of("1.2", "1.3"), "Minimum TLS version accepted on the node port.")
-            .clusterWide();
-    public static final Setting<Duration> HANDSHAKE_TIMEOUT =
-            duration("handshake-timeout", "10s", "100ms", "2m", "Maximum time for a TLS handshake on the node port.");
-    public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = intSize(
-            "max-certificate-chain-size",
-            "16KiB",
-            "16KiB",
-            "100KiB",
-            "Maximum total size of a client's certificate chain.");
-    public static final Setting<Integer> MAX_HEADER_SIZE = intSize(
-            "max-header-size",
-            "8KiB",
-            "5KiB",
-            "64KiB",
-            "Maximum total size of the headers of one call, including the token.");
-    public static final Setting<Duration> KEEPALIVE_MIN_TIME = duration(
-            "keepalive-min-time",
-            "10s",
-            "1s",
-            "1h",
-            "Minimum interval between keepalive pings from a client. Clients that ping more often are"
-                    + " disconnected.");
-    public static final Setting<Duration> KEEPALIVE_INTERVAL =
-            // The minimum is ten seconds, because gRPC does not send keepalive pings more often than that.
-            duration(
-                    "keepalive-interval",
-                    "60s",
-                    "10s",
-                    "1h",
-                    "Idle time after which the gateway sends a keepalive ping.");
+    // Enrollment
 
     /** The value is empty if the gateway issues no credentials. */
     public static final Setting<Optional<Path>> MASTER_KEY_FILE = optionalPath(
@@ -343,108 +199,53 @@ public final class Setting<T> {
                     "Comma-separated addresses of the enrollment port, each as HOST or HOST:PORT. Defaults to the hosts of"
                             + " public-addresses, with enroll-port.")
             .reloadable();
-    public static final Setting<Optional<Path>> TLS_CA = optionalPath(
-            "tls-ca",
-            "PEM file with the CAs with which enrolled nodes verify the gateway. Changes are reloaded. Required if"
-                    + " master-key-file is set.");
-    /** The value is empty if the gateway issues none of its own certificates. */
-    public static final Setting<Optional<Path>> TLS_CA_KEY_FILE = optionalPath(
-            "tls-ca-key-file",
-            "PEM file with the private key of the first certificate in tls-ca. With this key, the gateway issues and"
-                    + " renews its own tls-certificate and peer-certificate, unless they are set.");
 
-    public static final Setting<Optional<String>> FORCE_TLS_CA = optional(
-                    "force-tls-ca",
-                    "ID",
-                    text -> text,
-                    "ID of a CA whose server certificate is used even if that locks out enrolled nodes.")
-            .reloadable();
+    // Failure detection
 
-    public static final Setting<Optional<Path>> CONSOLE_CERTIFICATE = optionalPath(
-                    "console-certificate",
-                    "PEM file with a certificate chain for browsers, which only the console port presents.")
-            .reloadable();
-
-    public static final Setting<Optional<Path>> CONSOLE_KEY_FILE = optionalPath(
-                    "console-key-file", "PEM file with the private key for console-certificate.")
-            .reloadable();
-
-    /** The value is empty if browsers connect directly to the console port. */
-    public static final Setting<Optional<URI>> CONSOLE_URL = optional(
-            "console-url",
-            "URL",
-            ConsoleValues::origin,
-            "External HTTPS URL of a console behind a proxy, without a path.");
-
-    /** If the value is empty, the gateway generates a one-time password. */
-    public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD_FILE = optionalPath(
-            "console-admin-password-file",
-            "File with the initial password of the first user, admin. If not set, the gateway writes a one-time"
-                    + " password to data-dir.");
-
-    /** The value is in lowercase. */
-    public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = optional(
-                    "admin-token-sha256",
-                    "HASH",
-                    ConsoleValues::sha256,
-                    "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
-                            + " all namespaces for 366 days, and removes the token that it imported before.")
-            .reloadable();
-
-    /** If the value is empty, the gateway generates a token. */
-    public static final Setting<Optional<Path>> METRICS_TOKEN_FILE = optionalPath(
-            "metrics-token-file",
-            "File with the bearer token for /metrics, which needs at least 32 characters. Changes are reloaded. If"
-                    + " not set, the gateway writes a token to data-dir.");
-
-    /** The value is empty if OIDC sign-in is disabled. */
-    public static final Setting<Optional<URI>> OIDC_ISSUER = optional(
-                    "oidc-issuer",
-                    "URL",
-                    Setting::issuer,
-                    "Issuer URL of an OpenID Connect provider for console sign-in.")
+    public static final Setting<Duration> HEARTBEAT_INTERVAL = duration(
+                    "heartbeat-interval",
+                    "30s",
+                    "20ms",
+                    "1h",
+                    "Interval at which nodes send heartbeats. If not set, a new managed namespace gets 5s.")
+            .clusterWide();
+    public static final Setting<Duration> NODE_TIMEOUT = duration(
+                    "node-timeout",
+                    "300s",
+                    "100ms",
+                    Durations.format(LeaseTiming.MAX_TIMEOUT),
+                    "Time without a heartbeat after which a node fails. Must exceed heartbeat-interval. If not set,"
+                            + " a new managed namespace gets six times heartbeat-interval, but at least 30s.")
+            .clusterWide();
+    /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
+    public static final Setting<Optional<Duration>> SUSPECT_AFTER = optional(
+                    "suspect-after",
+                    DURATION,
+                    Durations::parse,
+                    "Time without a heartbeat after which a node is suspected. Must not exceed node-timeout. Defaults"
+                            + " to 2.5 times heartbeat-interval. Scales with a namespace's own interval.")
             .clusterWide();
 
-    public static final Setting<String> OIDC_CLIENT_ID =
-            text("oidc-client-id", "rollcall", "Client ID of the console at the OIDC provider.");
-
-    /** The value is empty if the console is a public OAuth client, which has no secret. */
-    public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET_FILE = optionalPath(
-            "oidc-client-secret-file",
-            "File with the console's OIDC client secret. If not set, the console relies only on PKCE.");
-
-    /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
-    public static final Setting<Optional<Path>> OIDC_CA = optionalPath(
-            "oidc-ca", "PEM file with the CAs that verify the OIDC provider. Defaults to the JVM's trust store.");
-
-    public static final Setting<List<String>> OIDC_SCOPES = new Setting<>(
-            "oidc-scopes",
-            "profile",
-            (text, directory) -> ConsoleValues.scopes(text),
-            "Comma-separated scopes to request from the OIDC provider, in addition to openid. Some providers send"
-                    + " a user's groups only if this list includes groups.",
-            "LIST");
-    public static final Setting<String> OIDC_GROUPS_CLAIM = text(
-                    "oidc-groups-claim",
-                    "groups",
-                    "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
-                            + " realm_access.roles.")
+    public static final Setting<Duration> STREAM_GRACE = duration(
+                    "stream-grace",
+                    "2s",
+                    "0s",
+                    "1h",
+                    "Time that a node has to reconnect after its heartbeat stream breaks, before it is suspected.")
             .clusterWide();
-    public static final Setting<List<RoleMapping>> OIDC_ROLES = new Setting<>(
-                    "oidc-roles",
-                    "",
-                    (text, directory) -> RoleMapping.parse(text),
-                    "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
-                            + " namespaces, or GROUP=ROLE:NAMESPACE. Put a group that contains a comma in double"
-                            + " quotes.",
-                    "LIST")
+    public static final Setting<Duration> FAILED_RETENTION = duration(
+                    "failed-retention", "1h", "0s", "30d", "How long a failed node remains listed.")
             .clusterWide();
+    public static final Setting<String> BOOTSTRAP_POLICY = oneOf(
+                    "bootstrap-policy",
+                    "once",
+                    List.of("once", "when-empty"),
+                    "Whether a cluster bootstraps again only after a reset, or also when no ready member is left. Never use"
+                            + " when-empty for a cluster with disks. Only namespaces in the configuration file follow later"
+                            + " changes.")
+            .reloadable();
 
-    /**
-     * The name prefix of the per-namespace quota settings. A namespace can override a quota in its {@code quotas}
-     * section, where the key is the setting name without this prefix.
-     */
-    static final String QUOTA_PREFIX = "quota-";
+    // Namespace quotas
 
     public static final Setting<Integer> QUOTA_NODES = number(
                     "quota-nodes", "10000", 1, 10_000_000, "Maximum number of live nodes per namespace.")
@@ -481,7 +282,6 @@ public final class Setting<T> {
                     10_000_000,
                     "Maximum reads per second per namespace on each gateway. Heartbeats are not counted.")
             .reloadable();
-
     public static final Setting<Integer> QUOTA_NODE_WRITE_RATE = number(
                     "quota-node-write-rate",
                     "1",
@@ -489,6 +289,219 @@ public final class Setting<T> {
                     10_000_000,
                     "Maximum writes per second from one node, with bursts of up to 60 seconds' worth.")
             .reloadable();
+
+    // Connection limits
+
+    public static final Setting<Integer> MAX_CONNECTIONS = number(
+            "max-connections",
+            "20000",
+            1,
+            1_000_000,
+            "Maximum number of open connections on the node port. The default is lowered to fit the open file limit.");
+    public static final Setting<Duration> MAX_CONNECTION_AGE = duration(
+            "max-connection-age",
+            "1h",
+            "1s",
+            "30d",
+            "Time after which a client must reconnect, with 10 percent jitter.");
+    public static final Setting<Duration> HANDSHAKE_TIMEOUT =
+            duration("handshake-timeout", "10s", "100ms", "2m", "Maximum time for a TLS handshake on the node port.");
+    public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = intSize(
+            "max-certificate-chain-size",
+            "16KiB",
+            "16KiB",
+            "100KiB",
+            "Maximum total size of a client's certificate chain.");
+    public static final Setting<Integer> MAX_HEADER_SIZE = intSize(
+            "max-header-size",
+            "8KiB",
+            "5KiB",
+            "64KiB",
+            "Maximum total size of the headers of one call, including the token.");
+    public static final Setting<Duration> KEEPALIVE_INTERVAL =
+            // The minimum is ten seconds, because gRPC does not send keepalive pings more often than that.
+            duration(
+                    "keepalive-interval",
+                    "60s",
+                    "10s",
+                    "1h",
+                    "Idle time after which the gateway sends a keepalive ping.");
+    public static final Setting<Duration> KEEPALIVE_MIN_TIME = duration(
+            "keepalive-min-time",
+            "10s",
+            "1s",
+            "1h",
+            "Minimum interval between keepalive pings from a client. Clients that ping more often are"
+                    + " disconnected.");
+
+    // Console
+
+    public static final Setting<Optional<Path>> CONSOLE_CERTIFICATE = optionalPath(
+                    "console-certificate",
+                    "PEM file with a certificate chain for browsers, which only the console port presents.")
+            .reloadable();
+    public static final Setting<Optional<Path>> CONSOLE_KEY_FILE = optionalPath(
+                    "console-key-file", "PEM file with the private key for console-certificate.")
+            .reloadable();
+    /** The value is empty if browsers connect directly to the console port. */
+    public static final Setting<Optional<URI>> CONSOLE_URL = optional(
+            "console-url",
+            "URL",
+            ConsoleValues::origin,
+            "External HTTPS URL of a console behind a proxy, without a path.");
+    /** If the value is empty, the gateway generates a one-time password. */
+    public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD_FILE = optionalPath(
+            "console-admin-password-file",
+            "File with the initial password of the first user, admin. If not set, the gateway writes a one-time"
+                    + " password to data-dir.");
+    /** The value is in lowercase. */
+    public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = optional(
+                    "admin-token-sha256",
+                    "HASH",
+                    ConsoleValues::sha256,
+                    "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
+                            + " all namespaces for 366 days, and removes the token that it imported before.")
+            .reloadable();
+    /** If the value is empty, the gateway generates a token. */
+    public static final Setting<Optional<Path>> METRICS_TOKEN_FILE = optionalPath(
+            "metrics-token-file",
+            "File with the bearer token for /metrics, which needs at least 32 characters. Changes are reloaded. If"
+                    + " not set, the gateway writes a token to data-dir.");
+    /** The value is empty if OIDC sign-in is disabled. */
+    public static final Setting<Optional<URI>> OIDC_ISSUER = optional(
+                    "oidc-issuer",
+                    "URL",
+                    Setting::issuer,
+                    "Issuer URL of an OpenID Connect provider for console sign-in.")
+            .clusterWide();
+
+    public static final Setting<String> OIDC_CLIENT_ID =
+            text("oidc-client-id", "rollcall", "Client ID of the console at the OIDC provider.");
+    /** The value is empty if the console is a public OAuth client, which has no secret. */
+    public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET_FILE = optionalPath(
+            "oidc-client-secret-file",
+            "File with the console's OIDC client secret. If not set, the console relies only on PKCE.");
+    /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
+    public static final Setting<Optional<Path>> OIDC_CA = optionalPath(
+            "oidc-ca", "PEM file with the CAs that verify the OIDC provider. Defaults to the JVM's trust store.");
+
+    public static final Setting<List<String>> OIDC_SCOPES = new Setting<>(
+            "oidc-scopes",
+            "profile",
+            (text, directory) -> ConsoleValues.scopes(text),
+            "Comma-separated scopes to request from the OIDC provider, in addition to openid. Some providers send"
+                    + " a user's groups only if this list includes groups.",
+            "LIST");
+    public static final Setting<String> OIDC_GROUPS_CLAIM = text(
+                    "oidc-groups-claim",
+                    "groups",
+                    "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
+                            + " realm_access.roles.")
+            .clusterWide();
+    public static final Setting<List<RoleMapping>> OIDC_ROLES = new Setting<>(
+                    "oidc-roles",
+                    "",
+                    (text, directory) -> RoleMapping.parse(text),
+                    "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
+                            + " namespaces, or GROUP=ROLE:NAMESPACE. Put a group that contains a comma in double"
+                            + " quotes.",
+                    "LIST")
+            .clusterWide();
+
+    // Audit log
+
+    public static final Setting<Duration> AUDIT_RETENTION =
+            duration("audit-retention", "30d", "1m", "3660d", "How long to retain audit records.");
+    public static final Setting<Long> AUDIT_MAX_SIZE =
+            size("audit-max-size", "2GiB", "16KiB", "4096GiB", "Maximum database space for the audit log.");
+    public static final Setting<Boolean> AUDIT_STDOUT =
+            flag("audit-stdout", "Also write each audit record to standard output as a line of JSON.");
+
+    // etcd
+
+    public static final Setting<List<EtcdEndpoint>> ETCD_ENDPOINTS = listOf(
+            "etcd-endpoints",
+            "",
+            EtcdEndpoint::parse,
+            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.");
+    /** The value is empty if the gateway connects to etcd without TLS. */
+    public static final Setting<Optional<Path>> ETCD_CA =
+            optionalPath("etcd-ca", "PEM file with the CAs that verify etcd. Only dev mode can connect without it.");
+    /** The value is empty if the gateway presents no client certificate to etcd. */
+    public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
+            optionalPath("etcd-certificate", "PEM file with the gateway's client certificate for etcd.");
+
+    public static final Setting<Optional<Path>> ETCD_KEY_FILE =
+            optionalPath("etcd-key-file", "PEM file with the private key for etcd-certificate.");
+    /** The value is empty if etcd does not use password authentication. */
+    public static final Setting<Optional<Path>> ETCD_LOGIN_FILE =
+            optionalPath("etcd-login-file", "File with the user:password for etcd.");
+
+    public static final Setting<String> ETCD_PREFIX = new Setting<>(
+            "etcd-prefix",
+            "/rollcall/",
+            (text, directory) -> prefix(text),
+            "Prefix of the gateways' keys in etcd. Must end with a slash.",
+            "TEXT");
+    public static final Setting<String> ETCD_COMPACT = oneOf(
+            "etcd-compact",
+            "auto",
+            List.of("auto", "on", "off"),
+            "Whether the gateways compact etcd history that is older than ten minutes. With 'auto', they do so unless"
+                    + " etcd contains other keys.");
+
+    // Gateway cluster
+
+    public static final Setting<Duration> CLUSTER_LEASE_TTL = duration(
+                    "cluster-lease-ttl",
+                    "5s",
+                    "2s",
+                    "1m",
+                    "Lifetime of a gateway's etcd lease, in whole seconds. When it expires, other gateways take over.")
+            .clusterWide();
+    /** If the value is empty, the grace period is one heartbeat interval, but at most five seconds. */
+    public static final Setting<Optional<Duration>> CLUSTER_GRACE = optional(
+                    "cluster-grace",
+                    DURATION,
+                    text -> duration(text, "0s", "1h"),
+                    "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
+                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.")
+            .clusterWide();
+
+    public static final Setting<Integer> PEER_PORT = number(
+            "peer-port",
+            "8092",
+            0,
+            65535,
+            "Port to which other gateways forward writes and heartbeats. Open only if store is etcd. Use 0 to pick a"
+                    + " free port.");
+    /** If the value is empty, the gateway derives the host from {@link #HOST}. */
+    public static final Setting<Optional<String>> ADVERTISE_HOST = optional(
+            "advertise-host",
+            "HOST",
+            text -> host(text, Host::advertisable),
+            "Host at which other gateways reach this one. Defaults to host or, if that is a wildcard, to the"
+                    + " machine's fully qualified name or else the address from which it reaches etcd.");
+
+    public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
+            "advertise-ports",
+            "",
+            (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
+            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092.",
+            "LIST");
+    public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
+            "peer-certificate",
+            "PEM file with the certificate that this gateway presents to other gateways. Required if store is etcd,"
+                    + " unless tls-ca-key-file is set.");
+    public static final Setting<Optional<Path>> PEER_KEY_FILE =
+            optionalPath("peer-key-file", "PEM file with the private key for peer-certificate.");
+    public static final Setting<Optional<Path>> PEER_CA = optionalPath(
+            "peer-ca",
+            "PEM file with the CAs that verify other gateways. Required if store is etcd. Defaults to tls-ca if the"
+                    + " gateway issues both of its own certificates.");
+    /** The value is empty if no revocation list is configured for the certificates of other gateways. */
+    public static final Setting<Optional<Path>> PEER_CRL =
+            optionalPath("peer-crl", "PEM or DER file with the CRLs for peer-ca.");
 
     private final String name;
     private final @Nullable String defaultValue;
