@@ -16,7 +16,6 @@ import io.rollcall.server.access.permissions.MethodPermissions;
 import io.rollcall.server.access.transport.EventLoops;
 import io.rollcall.server.access.transport.GrpcEndpoint;
 import io.rollcall.server.access.transport.SocketTracker;
-import io.rollcall.server.access.transport.TransportSettings;
 import io.rollcall.server.api.Interceptors.Scope;
 import io.rollcall.server.api.health.DirectMemoryAlarm;
 import io.rollcall.server.api.health.ServingState;
@@ -94,7 +93,7 @@ public final class NodePort implements AutoCloseable {
             List<ServerServiceDefinition> services = services(gateway, xds, serving.healthService());
             permissions.requireAll(services);
             endpoint = new GrpcEndpoint(
-                    TransportSettings.from(config.settings()),
+                    config.settings(),
                     DRAIN_TIMEOUT,
                     access.trustManager(),
                     sockets,

@@ -27,7 +27,6 @@ import io.rollcall.server.access.permissions.SubjectInterceptor;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.transport.GrpcEndpoint;
 import io.rollcall.server.access.transport.SocketTracker;
-import io.rollcall.server.access.transport.TransportSettings;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
@@ -120,7 +119,7 @@ public final class TestNodePort implements AutoCloseable {
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), listener, System::nanoTime);
         ConnectionIdentifier identifier = new ConnectionIdentifier(authenticator, sockets::gracefulClose);
         endpoint = new GrpcEndpoint(
-                        TransportSettings.from(config.settings().with(Setting.PORT, 0)),
+                        config.settings().with(Setting.PORT, 0),
                         Duration.ofSeconds(5),
                         trust,
                         sockets,

@@ -8,7 +8,6 @@ import io.rollcall.server.access.expiry.FileExpiry;
 import io.rollcall.server.access.https.ConsoleTls;
 import io.rollcall.server.access.transport.ServerTls;
 import io.rollcall.server.access.transport.TlsLibrary;
-import io.rollcall.server.access.transport.TransportSettings;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import io.rollcall.server.access.trust.KeySetListener;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -116,14 +115,13 @@ public final class ConfigCheck {
         if (config.issuesServerCertificate()) {
             return;
         }
-        TransportSettings settings = TransportSettings.from(config.settings());
-        ServerCertificate.check(
-                settings.tlsCertificate(), settings.tlsKey(), Setting.TLS_KEY_FILE, clock.instant(), problems);
+        Path certificate = config.get(Setting.TLS_CERTIFICATE);
+        Path key = config.get(Setting.TLS_KEY_FILE);
+        ServerCertificate.check(certificate, key, Setting.TLS_KEY_FILE, clock.instant(), problems);
         // The node port has the strictest checks, so the other ports accept what it accepts.
         problems.check(() -> {
-            ServerCertificate loaded =
-                    ServerCertificate.load(settings.tlsCertificate(), settings.tlsKey(), clock.instant());
-            ServerTls.context(loaded, new ClientTrustManager(policies, clock), settings);
+            ServerCertificate loaded = ServerCertificate.load(certificate, key, clock.instant());
+            ServerTls.context(loaded, new ClientTrustManager(policies, clock), config.settings());
             serverChain = loaded.chainInfo();
         });
     }

@@ -67,14 +67,15 @@ public final class CertificateReloader implements Reloadable {
     }
 
     private WatchedFiles watchFiles(GatewayConfig config, FileWatch watch) {
-        TransportSettings settings = TransportSettings.from(config.settings());
+        Path certificate = config.get(Setting.TLS_CERTIFICATE);
+        Path key = config.get(Setting.TLS_KEY_FILE);
         return new WatchedFiles(watch, reports, Subject.of(AlarmType.CERTIFICATE), () -> RELOAD_FAILED_ALARM, () -> {
-            OwnerOnly.permissionWarning(settings.tlsKey()).ifPresent(log::warn);
+            OwnerOnly.permissionWarning(key).ifPresent(log::warn);
             if (!config.issuesServerCertificate()) {
                 ServerCertificate.requireIssuedByTlsCa(config);
             }
-            installer.install(settings.tlsCertificate(), settings.tlsKey());
-            log.info("new connections now use the server certificate in {}", settings.tlsCertificate());
+            installer.install(certificate, key);
+            log.info("new connections now use the server certificate in {}", certificate);
             return Outcome.APPLIED;
         });
     }

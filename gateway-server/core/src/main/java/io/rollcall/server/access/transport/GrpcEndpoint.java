@@ -10,6 +10,8 @@ import io.netty.handler.ssl.SslContext;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.access.trust.ClientTrustManager;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.Settings;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -43,7 +45,7 @@ public final class GrpcEndpoint implements AutoCloseable {
     /** The time that open calls have to complete after their connection has reached its maximum age. */
     private static final int CONNECTION_AGE_GRACE_SECONDS = 10;
 
-    private final TransportSettings settings;
+    private final Settings settings;
     private final Duration drainTimeout;
     private final ClientTrustManager trust;
     private final Clock clock;
@@ -66,7 +68,7 @@ public final class GrpcEndpoint implements AutoCloseable {
      * @throws IllegalStateException if the native TLS library is missing
      */
     public GrpcEndpoint(
-            TransportSettings settings,
+            Settings settings,
             Duration drainTimeout,
             ClientTrustManager trust,
             SocketTracker sockets,
@@ -77,27 +79,27 @@ public final class GrpcEndpoint implements AutoCloseable {
             Clock clock) {
         GrpcLogFilter.install();
         this.settings = settings;
-        this.port = settings.port();
+        this.port = settings.get(Setting.PORT);
         this.drainTimeout = drainTimeout;
         this.trust = trust;
         this.clock = clock;
         this.sockets = sockets;
-        ServerCertificate certificate =
-                ServerCertificate.load(settings.tlsCertificate(), settings.tlsKey(), clock.instant());
+        ServerCertificate certificate = ServerCertificate.load(
+                settings.get(Setting.TLS_CERTIFICATE), settings.get(Setting.TLS_KEY_FILE), clock.instant());
         this.tls = new ReloadableSslContext(ServerTls.context(certificate, trust, settings), certificate.chainInfo());
-        NettyServerBuilder builder = sockets.serverBuilder(settings.host(), settings.port())
+        NettyServerBuilder builder = sockets.serverBuilder(settings.get(Setting.HOST), settings.get(Setting.PORT))
                 .sslContext(tls)
-                .handshakeTimeout(settings.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .maxInboundMetadataSize(settings.maxHeaderSize())
+                .handshakeTimeout(settings.get(Setting.HANDSHAKE_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
+                .maxInboundMetadataSize(settings.get(Setting.MAX_HEADER_SIZE))
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(WINDOW_BYTES)
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
-                .permitKeepAliveTime(settings.keepaliveMinTime().toMillis(), TimeUnit.MILLISECONDS)
+                .permitKeepAliveTime(settings.get(Setting.KEEPALIVE_MIN_TIME).toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(settings.keepaliveInterval().toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTime(settings.get(Setting.KEEPALIVE_INTERVAL).toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .maxConnectionAge(settings.maxConnectionAge().toMillis(), TimeUnit.MILLISECONDS)
+                .maxConnectionAge(settings.get(Setting.MAX_CONNECTION_AGE).toMillis(), TimeUnit.MILLISECONDS)
                 .maxConnectionAgeGrace(CONNECTION_AGE_GRACE_SECONDS, TimeUnit.SECONDS)
                 .fallbackHandlerRegistry(new UnknownMethodRegistry())
                 .decompressorRegistry(LazyGzipDecompressor.REGISTRY);
@@ -111,7 +113,7 @@ public final class GrpcEndpoint implements AutoCloseable {
      * @throws IllegalArgumentException if the address cannot be bound
      */
     public GrpcEndpoint start() {
-        GrpcServers.start(server, settings.host(), settings.port(), "--host and --port");
+        GrpcServers.start(server, settings.get(Setting.HOST), settings.get(Setting.PORT), "--host and --port");
         port = server.getPort();
         return this;
     }

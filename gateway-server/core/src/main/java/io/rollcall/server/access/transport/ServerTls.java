@@ -10,6 +10,8 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.rollcall.server.access.cert.ChainTrustManager;
 import io.rollcall.server.access.cert.ServerCertificate;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.Settings;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
@@ -49,8 +51,7 @@ public final class ServerTls {
      * @throws IllegalStateException if the native TLS library is unavailable. The gateway deliberately does not fall
      *     back to the JDK's TLS implementation.
      */
-    public static SslContext context(
-            ServerCertificate certificate, ChainTrustManager trust, TransportSettings settings) {
+    public static SslContext context(ServerCertificate certificate, ChainTrustManager trust, Settings settings) {
         if (!OpenSsl.isAvailable()) {
             throw new IllegalStateException(
                     "the native TLS library (netty-tcnative) is not available on this system",
@@ -60,11 +61,13 @@ public final class ServerTls {
             return GrpcSslContexts.configure(
                             SslContextBuilder.forServer(certificate.key(), certificate.chain()), SslProvider.OPENSSL)
                     .keyStoreType(KEY_STORE_TYPE)
-                    .protocols(versions(settings.tlsMinVersion()))
+                    .protocols(versions(settings.get(Setting.TLS_MIN_VERSION)))
                     .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                     .clientAuth(ClientAuth.REQUIRE)
                     .trustManager(new AlertingTrustManager(trust))
-                    .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, settings.maxCertificateChainSize())
+                    .option(
+                            OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
+                            settings.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE))
                     // A task would suspend and resume the handshake, only to run on the same event loop.
                     .option(OpenSslContextOption.USE_TASKS, false)
                     .build();

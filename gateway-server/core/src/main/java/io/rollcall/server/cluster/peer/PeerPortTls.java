@@ -13,7 +13,6 @@ import io.rollcall.server.access.expiry.ExpiringFile;
 import io.rollcall.server.access.transport.HostChannels;
 import io.rollcall.server.access.transport.ReloadableSslContext;
 import io.rollcall.server.access.transport.ServerTls;
-import io.rollcall.server.access.transport.TransportSettings;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.error.RefusedException;
@@ -72,8 +71,7 @@ public final class PeerPortTls {
         this.clock = clock;
         this.certificate = load();
         this.serverContext = new ReloadableSslContext(
-                ServerTls.context(
-                        certificate, trust.trustManagerForAnyPeer(), TransportSettings.from(config.settings())),
+                ServerTls.context(certificate, trust.trustManagerForAnyPeer(), config.settings()),
                 certificate.chainInfo());
     }
 
@@ -141,8 +139,7 @@ public final class PeerPortTls {
                     + ", but the other gateways know this gateway as " + id()
                     + "; changing the ID requires a restart");
         }
-        SslContext context =
-                ServerTls.context(renewed, trust.trustManagerForAnyPeer(), TransportSettings.from(config.settings()));
+        SslContext context = ServerTls.context(renewed, trust.trustManagerForAnyPeer(), config.settings());
         trust.reload(config); // No later step can fail, so the reload is all or nothing.
         serverContext.replace(context, renewed.chainInfo());
         certificate = renewed;

@@ -50,10 +50,10 @@ class GrpcEndpointTest {
 
     private GrpcEndpoint endpoint(int port, Path certificate, Path key) {
         return new GrpcEndpoint(
-                TransportSettings.from(config.settings()
+                config.settings()
                         .with(Setting.PORT, port)
                         .with(Setting.TLS_CERTIFICATE, certificate)
-                        .with(Setting.TLS_KEY_FILE, key)),
+                        .with(Setting.TLS_KEY_FILE, key),
                 Duration.ZERO,
                 new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
                 SocketTracker.forNodes(100, List.of(), new NoopIdentityListener(), System::nanoTime),
