@@ -94,7 +94,7 @@ public final class TestNodePort implements AutoCloseable {
         config = ConfigReader.read(certs.configuration(), options);
         loader = new TrustPolicyLoader(
                 policies, clock, new Alarms(clock, subject -> {}), listener, background, background);
-        config.identity().namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
+        config.namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
                 policies,
@@ -170,7 +170,7 @@ public final class TestNodePort implements AutoCloseable {
     }
 
     private NamespaceConfig namespaceConfig(String name) {
-        return config.identity().namespaces().stream()
+        return config.namespaces().stream()
                 .filter(namespace -> namespace.name().value().equals(name))
                 .findFirst()
                 .orElseThrow();

@@ -206,7 +206,7 @@ public final class ConfigCheck {
         subjects.addAll(Cluster.describeOnlineChecks(config));
         config.get(Setting.OIDC_ISSUER).ifPresent(issuer -> subjects.add("the OIDC provider at " + issuer));
         config.namespaces().stream()
-                .filter(namespace -> namespace.jwks().isFetched())
+                .filter(namespace -> namespace.options().containsKey(ExternalTrust.JWKS))
                 .forEach(namespace -> subjects.add("the signing keys at the JWKS URL of " + namespace.name()));
         return subjects;
     }

@@ -3,13 +3,14 @@ package io.rollcall.server.base.config;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The trust of a namespace that has its own CA and token issuer. Both maps have the keys of the namespace's section,
- * which {@link NamespaceConfig} describes. The key {@code jwks} is an option if it is a URL, and otherwise a file.
+ * The trust of a namespace that has its own CA and token issuer. Both maps have the keys of the namespace's section.
+ * The key {@code jwks} is an option if it is a URL, and otherwise a file.
  */
 public record ExternalTrust(NamespaceName name, Map<String, String> options, Map<String, InputFile> files) {
     public static final String JWKS = "jwks";
@@ -22,10 +23,15 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     static final String BINDING = "require-token-binding";
     public static final String DISCOVERY = "discovery-credentials";
 
+    public static final List<String> RSA_ALGORITHMS = List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
+    public static final String DEFAULT_RSA_ALGORITHM = "RS256";
+
+    /** Returns the PEM file with the CAs that may issue the namespace's client certificates. */
     public InputFile trustBundle() {
         return Objects.requireNonNull(files.get(BUNDLE));
     }
 
+    /** Returns the PEM or DER file with the revocation lists of these CAs (RFC 5280 §5). */
     public Optional<InputFile> crl() {
         return Optional.ofNullable(files.get(CRL));
     }
@@ -39,22 +45,27 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         return Objects.requireNonNull(files.get(JWKS));
     }
 
+    /** Returns the CAs that verify the server at {@link #jwksUrl}, or empty for the JVM's trust store. */
     public Optional<InputFile> jwksCa() {
         return Optional.ofNullable(files.get(JWKS_CA));
     }
 
+    /** Returns the algorithm of the RSA keys that have no {@code alg} parameter. */
     public String rsaAlgorithm() {
-        return options.getOrDefault(RSA_ALGORITHM, KeySetConfig.DEFAULT_RSA_ALGORITHM);
+        return options.getOrDefault(RSA_ALGORITHM, DEFAULT_RSA_ALGORITHM);
     }
 
+    /** Returns the required {@code iss} claim. It can be empty only if token binding is not required. */
     public Optional<String> issuer() {
         return Optional.ofNullable(options.get(ISSUER));
     }
 
+    /** Returns whether a token must be bound to its connection's client certificate (RFC 8705 §3.1). */
     public boolean requireTokenBinding() {
         return !"false".equals(options.get(BINDING));
     }
 
+    /** Returns whether discovery clients, such as xDS clients, may authenticate with only a certificate. */
     public boolean allowsCertificateOnlyDiscovery() {
         return NamespaceReader.CERTIFICATE.equals(options.get(DISCOVERY));
     }

@@ -100,7 +100,7 @@ public record GatewayConfig(
 
     /** Returns the rules for validating certificates and tokens. */
     public IdentityConfig identity() {
-        return IdentityConfig.from(settings, namespaces);
+        return IdentityConfig.from(settings);
     }
 
     /**

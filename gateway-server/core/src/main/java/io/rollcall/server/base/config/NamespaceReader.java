@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,8 @@ final class NamespaceReader {
     private final ConfigSection keys;
     private final ConfigSection quotas;
     private final ConfigErrors problems;
+    private final Map<String, String> options = new HashMap<>();
+    private final Map<String, Path> paths = new LinkedHashMap<>();
 
     NamespaceReader(String name, JsonNode section, Path directory, ConfigErrors problems) {
         this.name = name;
@@ -90,7 +93,7 @@ final class NamespaceReader {
                 }
             }
             keys.rejectUnknownKeys();
-            return Optional.of(managed);
+            return managed;
         });
     }
 
@@ -137,65 +140,58 @@ final class NamespaceReader {
         return value.asBoolean(defaultValue);
     }
 
-    private <T> Optional<T> reportingErrors(Supplier<Optional<T>> reader) {
+    private <T> Optional<T> reportingErrors(Supplier<T> reader) {
         try {
-            return reader.get();
+            return Optional.of(reader.get());
         } catch (IllegalArgumentException e) {
             problems.add("namespaces." + name + ": " + e.getMessage());
             return Optional.empty();
         }
     }
 
-    private Optional<NamespaceConfig> read() {
-        Optional<Path> bundle = keys.file(BUNDLE);
-        Optional<KeySetConfig> jwks = keySet();
-        Optional<Path> crl = keys.optionalFile(CRL);
+    /** The result is incomplete if an error was reported. */
+    private NamespaceConfig read() {
+        keys.file(BUNDLE).ifPresent(file -> paths.put(BUNDLE, file));
+        readKeySet();
+        keys.optionalFile(CRL).ifPresent(file -> paths.put(CRL, file));
         boolean requireBinding = flag(BINDING, true);
-        boolean isIssuerOmitted = !keys.has(ISSUER) && !requireBinding;
-        Optional<String> issuer = isIssuerOmitted ? Optional.empty() : keys.required(ISSUER);
-        boolean certificateOnly = certificateOnlyDiscovery().orElse(false);
+        options.put(BINDING, String.valueOf(requireBinding));
+        if (keys.has(ISSUER) || requireBinding) {
+            keys.required(ISSUER).ifPresent(issuer -> options.put(ISSUER, issuer));
+        }
+        options.put(DISCOVERY, certificateOnlyDiscovery().orElse(false) ? CERTIFICATE : BOTH);
         keys.rejectUnknownKeys();
-        NamespaceName valid = new NamespaceName(name);
-        if (bundle.isEmpty() || jwks.isEmpty() || (issuer.isEmpty() && !isIssuerOmitted)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new NamespaceConfig(valid, bundle.get(), crl, jwks.get(), issuer, requireBinding, certificateOnly));
+        return new NamespaceConfig(new NamespaceName(name), options, paths);
     }
 
-    private Optional<KeySetConfig> keySet() {
-        Optional<URI> address = keys.required(JWKS).flatMap(this::address);
-        Optional<Path> authorities = keys.optionalFile(JWKS_CA);
-        String rsaAlgorithm = keys.get(RSA_ALGORITHM).asText(KeySetConfig.DEFAULT_RSA_ALGORITHM);
-        if (authorities.isPresent()
-                && address.isPresent()
-                && !"https".equals(address.get().getScheme())) {
+    private void readKeySet() {
+        keys.required(JWKS).ifPresent(this::readKeySetAddress);
+        keys.optionalFile(JWKS_CA).ifPresent(file -> paths.put(JWKS_CA, file));
+        String rsaAlgorithm = keys.get(RSA_ALGORITHM).asText(ExternalTrust.DEFAULT_RSA_ALGORITHM);
+        options.put(RSA_ALGORITHM, rsaAlgorithm);
+        if (paths.containsKey(JWKS_CA) && paths.containsKey(JWKS)) {
             keys.reportError(JWKS_CA, keys.get(JWKS_CA).asText(), "allowed only if jwks is an https URL");
-            return Optional.empty();
+        } else if (!ExternalTrust.RSA_ALGORITHMS.contains(rsaAlgorithm)) {
+            keys.reportError(RSA_ALGORITHM, rsaAlgorithm, "expected one of " + ExternalTrust.RSA_ALGORITHMS);
         }
-        if (!KeySetConfig.RSA_ALGORITHMS.contains(rsaAlgorithm)) {
-            keys.reportError(RSA_ALGORITHM, rsaAlgorithm, "expected one of " + KeySetConfig.RSA_ALGORITHMS);
-            return Optional.empty();
-        }
-        return address.map(uri -> new KeySetConfig(uri, authorities, rsaAlgorithm));
     }
 
-    private Optional<URI> address(String value) {
+    private void readKeySetAddress(String value) {
         if (!value.contains("://")) {
-            return keys.file(JWKS, value).map(Path::normalize).map(Path::toUri);
+            keys.file(JWKS, value).ifPresent(file -> paths.put(JWKS, file.normalize()));
+            return;
         }
         try {
             URI address = URI.create(value);
             HttpsHosts.requireVerifiable(address);
             if ("https".equals(address.getScheme()) && address.getHost() != null) {
-                return Optional.of(address);
+                options.put(JWKS, value);
+            } else {
+                keys.reportError(JWKS, value, "expected a file or an https URL");
             }
         } catch (IllegalArgumentException e) {
             keys.reportError(JWKS, value, "expected a file or an https URL: " + e.getMessage());
-            return Optional.empty();
         }
-        keys.reportError(JWKS, value, "expected a file or an https URL");
-        return Optional.empty();
     }
 
     Set<String> knownKeys() {

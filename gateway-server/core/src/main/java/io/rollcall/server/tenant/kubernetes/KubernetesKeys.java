@@ -9,7 +9,7 @@ import io.rollcall.server.access.token.TokenVerifier;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
-import io.rollcall.server.base.config.KeySetConfig;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.KubernetesRule;
@@ -87,7 +87,7 @@ public final class KubernetesKeys {
             ClusterKeySource source = ClusterKeySource.of(rule, local);
             RemoteJwks keys = new RemoteJwks(
                     new NamespaceName(namespace),
-                    new RemoteJwks.Endpoint(source.address(), List.of(), KeySetConfig.DEFAULT_RSA_ALGORITHM),
+                    new RemoteJwks.Endpoint(source.address(), List.of(), ExternalTrust.DEFAULT_RSA_ALGORITHM),
                     policy,
                     new RemoteJwks.Dependencies(source.downloader(), scheduler, fetchers, ticker),
                     listener);

@@ -14,9 +14,9 @@ import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.IdentityConfig;
-import io.rollcall.server.base.config.KeySetConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.WatchedFiles.AlarmText;
@@ -80,7 +80,7 @@ public final class ServedNamespaces {
         boolean hasSameExternalTrust(@Nullable Applied other) {
             return other != null
                     && Objects.equals(namespace.external(), other.namespace.external())
-                    && config.identity().hasSameTrustSettings(other.config.identity());
+                    && config.identity().equals(other.config.identity());
         }
     }
 
@@ -227,7 +227,7 @@ public final class ServedNamespaces {
     private static KeySource.Keys parseKeys(NamespaceName name, List<Authority> trusted) {
         String jwks = trusted.stream().map(Authority::tokenKey).collect(Collectors.joining(",", "{\"keys\":[", "]}"));
         return KeySource.Keys.ofFile(
-                new KeySetReader(KeySetConfig.DEFAULT_RSA_ALGORITHM).parse("signing keys of " + name, jwks));
+                new KeySetReader(ExternalTrust.DEFAULT_RSA_ALGORITHM).parse("signing keys of " + name, jwks));
     }
 
     private void checkMasterKey(GatewayConfig current) {

@@ -57,7 +57,7 @@ class AuthenticatorTest {
         alpha = certs.namespace("alpha");
         beta = certs.namespace("beta");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
-        policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
+        policies = TestTrustPolicies.of(config, Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
         NamespaceQuotas quotas = TestQuotas.of(config.namespaceSettings());

@@ -71,7 +71,7 @@ class ConnectionsTest {
 
     @BeforeEach
     void setUp() {
-        policies = TestTrustPolicies.of(config.identity(), clock);
+        policies = TestTrustPolicies.of(config, clock);
         trust = new ClientTrustManager(policies, clock);
         connections = new Connections(
                 policies,

@@ -15,8 +15,7 @@ import io.rollcall.server.access.cert.HandshakeFailure.Reason;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import io.rollcall.server.access.trust.TestTrustPolicies;
 import io.rollcall.server.base.config.ConfigReader;
-import io.rollcall.server.base.config.IdentityConfig;
-import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.testing.RsaKeys;
 import java.math.BigInteger;
@@ -33,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +58,7 @@ class ClientChainTest {
     @TempDir
     private static Path directory;
 
-    private static IdentityConfig config;
+    private static GatewayConfig config;
     private static DevNamespace alpha;
     private static CertificateAuthority root;
     private static CertificateAuthority oldRoot;
@@ -76,7 +76,7 @@ class ClientChainTest {
     static void issueCertificates() throws Exception {
         DevCerts certs = DevCerts.in(directory, CLOCK);
         certs.issue(NodeRange.of("alpha", 1, 1));
-        config = ConfigReader.read(certs.configuration(), Map.of()).identity();
+        config = ConfigReader.read(certs.configuration(), Map.of());
         alpha = certs.namespace("alpha");
         root = CertificateAuthority.selfSigned(ca("root").asAuthority(1), CLOCK);
         oldRoot = CertificateAuthority.selfSigned(ca("old root").asAuthority(1), CLOCK);
@@ -108,10 +108,10 @@ class ClientChainTest {
 
     private ClientTrustManager trusting(Optional<Path> crl, CertificateAuthority... authorities) throws Exception {
         Path bundle = writeBundle(authorities);
-        NamespaceConfig first = config.namespaces().get(0);
-        NamespaceConfig changed = new NamespaceConfig(
-                first.name(), bundle, crl, first.jwks(), first.issuer(), first.requireTokenBinding(), false);
-        return TestTrustPolicies.trust(config.withNamespaces(List.of(changed)), CLOCK);
+
+        Map<String, Path> files = new HashMap<>(Map.of("trust-bundle", bundle));
+        crl.ifPresent(file -> files.put("crl", file));
+        return TestTrustPolicies.trust(TestTrustPolicies.withFiles(config, files), CLOCK);
     }
 
     private static void assertAccepted(ClientTrustManager trust, X509Certificate... sent) {

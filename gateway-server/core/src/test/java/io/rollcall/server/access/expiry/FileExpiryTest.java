@@ -64,8 +64,7 @@ class FileExpiryTest {
         certs.issue(NodeRange.of("alpha", 1, 1));
         Files.writeString(dir.resolve("alpha/ca.pem"), trustBundle);
         GatewayConfig config = ConfigReader.read(TestSettings.withoutNamespaces(certs.configuration()), options);
-        policies = TestTrustPolicies.of(
-                ConfigReader.read(certs.configuration(), Map.of()).identity(), clock);
+        policies = TestTrustPolicies.of(ConfigReader.read(certs.configuration(), Map.of()), clock);
         expiry = new FileExpiry(
                 config,
                 policies,

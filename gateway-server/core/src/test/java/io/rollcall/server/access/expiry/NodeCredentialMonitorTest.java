@@ -86,7 +86,7 @@ class NodeCredentialMonitorTest {
 
     @BeforeEach
     void setUp() {
-        TrustPolicies policies = TestTrustPolicies.of(config.identity(), clock);
+        TrustPolicies policies = TestTrustPolicies.of(config, clock);
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         TokenCache tokens = new TokenCache();
         RecordingIdentityListener listener = new RecordingIdentityListener();

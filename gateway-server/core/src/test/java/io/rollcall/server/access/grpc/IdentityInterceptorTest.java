@@ -64,7 +64,7 @@ class IdentityInterceptorTest {
         alpha = certs.namespace("alpha");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
         NamespaceQuotas quotas = TestQuotas.of(config.namespaceSettings());
-        TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
+        TrustPolicies policies = TestTrustPolicies.of(config, Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         connections = new Connections(
                 policies,

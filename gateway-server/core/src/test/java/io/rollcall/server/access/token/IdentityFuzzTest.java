@@ -41,12 +41,12 @@ class IdentityFuzzTest {
         DevCerts certs = DevCerts.in(dir);
         certs.issue(List.of(NodeRange.parse("alpha:1-1")));
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
-        NamespaceConfig namespace = config.identity().namespaces().get(0);
+        NamespaceConfig namespace = config.namespaces().get(0);
         KeySource.Keys keys = KeySource.Keys.ofFile(
                 new KeySetReader("RS256").load(namespace.trustOnDisk().jwks()));
         verifier = new TokenVerifier(
-                namespace.issuer(),
-                namespace.requireTokenBinding(),
+                namespace.trustOnDisk().issuer(),
+                namespace.trustOnDisk().requireTokenBinding(),
                 config.get(Setting.AUDIENCE),
                 config.get(Setting.MAX_TOKEN_LIFETIME),
                 () -> keys);

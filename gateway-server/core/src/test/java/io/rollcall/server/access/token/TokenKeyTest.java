@@ -17,7 +17,7 @@ import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.rollcall.server.base.config.KeySetConfig;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.testing.KeySets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ class TokenKeyTest {
                         Arguments.of(JWSAlgorithm.ES256, p256, new ECDSASigner(p256)),
                         Arguments.of(JWSAlgorithm.ES384, p384, new ECDSASigner(p384)),
                         Arguments.of(JWSAlgorithm.ES512, p521, new ECDSASigner(p521))),
-                KeySetConfig.RSA_ALGORITHMS.stream()
+                ExternalTrust.RSA_ALGORITHMS.stream()
                         .map(name -> Arguments.of(JWSAlgorithm.parse(name), rsa, rsaSigner)));
     }
 

@@ -14,7 +14,7 @@ import io.rollcall.server.access.trust.TestTrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicy;
 import io.rollcall.server.base.config.ConfigReader;
-import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -42,7 +42,7 @@ class TokenVerifierTest {
     @TempDir
     private static Path directory;
 
-    private static IdentityConfig config;
+    private static GatewayConfig config;
     private static DevNamespace alpha;
     private static DevNamespace beta;
     /** A namespace that does not require certificate-bound tokens. */
@@ -70,7 +70,7 @@ class TokenVerifierTest {
         issuerOptional = certs.namespace("open");
         String yaml = IssuerProfile.withoutBinding(Files.readString(certs.configuration()), bindingOptional, true);
         Files.writeString(certs.configuration(), IssuerProfile.withoutBinding(yaml, issuerOptional, false));
-        config = ConfigReader.read(certs.configuration(), Map.of()).identity();
+        config = ConfigReader.read(certs.configuration(), Map.of());
     }
 
     @BeforeEach

@@ -55,7 +55,7 @@ class GrpcEndpointTest {
                         .with(Setting.TLS_CERTIFICATE, certificate)
                         .with(Setting.TLS_KEY_FILE, key),
                 Duration.ZERO,
-                new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
+                new ClientTrustManager(TestTrustPolicies.of(config, new TestClock(NOW)), clock),
                 SocketTracker.forNodes(100, List.of(), new NoopIdentityListener(), System::nanoTime),
                 new ServerTransportFilter() {},
                 List.of(),

@@ -18,8 +18,6 @@ import io.rollcall.server.access.cert.CertificateRefusedException;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.IdentityConfig;
-import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.testing.RsaKeys;
@@ -61,7 +59,7 @@ class ClientTrustManagerTest {
     private static Path directory;
 
     private static Settings settings;
-    private static IdentityConfig config;
+    private static GatewayConfig config;
     private static DevNamespace alpha;
     private static DevNamespace beta;
 
@@ -74,7 +72,7 @@ class ClientTrustManagerTest {
         certs.issue(NodeRange.of("alpha", 1, 1), NodeRange.of("beta", 1, 1));
         GatewayConfig read = ConfigReader.read(certs.configuration(), Map.of());
         settings = read.settings();
-        config = read.identity();
+        config = read;
         alpha = certs.namespace("alpha");
         beta = certs.namespace("beta");
     }
@@ -306,11 +304,11 @@ class ClientTrustManagerTest {
     }
 
     private static ClientTrustManager load(boolean dev, Path bundle) {
-        NamespaceConfig first = config.namespaces().get(0);
-        NamespaceConfig changed = new NamespaceConfig(
-                first.name(), bundle, first.crl(), first.jwks(), first.issuer(), first.requireTokenBinding(), false);
-        IdentityConfig production = IdentityConfig.from(settings.with(Setting.DEV, dev), List.of(changed));
-        return TestTrustPolicies.trust(production, new TestClock(NOW));
+
+        GatewayConfig production = new GatewayConfig(
+                settings.with(Setting.DEV, dev), config.namespaces(), config.ownSettings(), config.explicitTimeouts());
+        return TestTrustPolicies.trust(
+                TestTrustPolicies.withFiles(production, Map.of("trust-bundle", bundle)), new TestClock(NOW));
     }
 
     private static Path file(String name, String content) throws IOException {

@@ -2,10 +2,15 @@ package io.rollcall.server.access.trust;
 
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.base.alarm.Alarms;
-import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiPredicate;
@@ -15,16 +20,16 @@ public final class TestTrustPolicies {
     private TestTrustPolicies() {}
 
     /** Loads the policies of all configured namespaces. Every JWKS must be a local file. */
-    public static TrustPolicies of(IdentityConfig config, Clock clock) {
+    public static TrustPolicies of(GatewayConfig config, Clock clock) {
         return of(config, clock, (holder, serial) -> false);
     }
 
-    static TrustPolicies of(IdentityConfig config, Clock clock, BiPredicate<Caller, String> blocks) {
+    static TrustPolicies of(GatewayConfig config, Clock clock, BiPredicate<Caller, String> blocks) {
         TrustPolicies policies = new TrustPolicies(blocks);
         TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(task -> {
             throw new AssertionError("loading keys from files must not start a thread");
         }));
-        config.namespaces().forEach(namespace -> loader.apply(config, namespace.trustOnDisk()));
+        config.namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
         return policies;
     }
 
@@ -49,7 +54,16 @@ public final class TestTrustPolicies {
     }
 
     /** Returns a trust manager for the policies of all configured namespaces. */
-    public static ClientTrustManager trust(IdentityConfig config, Clock clock) {
+    public static ClientTrustManager trust(GatewayConfig config, Clock clock) {
         return new ClientTrustManager(of(config, clock), clock);
+    }
+
+    /** Returns a configuration with only the first namespace, in which the given files are added or replaced. */
+    public static GatewayConfig withFiles(GatewayConfig config, Map<String, Path> files) {
+        NamespaceConfig first = config.namespaces().get(0);
+        Map<String, Path> paths = new HashMap<>(first.paths());
+        paths.putAll(files);
+        NamespaceConfig changed = new NamespaceConfig(first.name(), first.options(), paths);
+        return new GatewayConfig(config.settings(), List.of(changed), config.ownSettings(), config.explicitTimeouts());
     }
 }

@@ -15,7 +15,6 @@ import io.rollcall.server.access.cert.ValidPath;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.tenant.namespace.TestNamespaces;
 import io.rollcall.server.testing.BadFile;
@@ -31,7 +30,6 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -59,7 +57,7 @@ class TrustPolicyTest {
     private Path dir;
 
     private final TestClock clock = new TestClock(NOW);
-    private IdentityConfig config;
+    private GatewayConfig config;
     private NamespaceConfig namespace;
     private Path crl;
     private CertificateAuthority first;
@@ -77,19 +75,13 @@ class TrustPolicyTest {
         DevCerts certs = DevCerts.in(dir, clock);
         certs.issue(NodeRange.of("alpha", 1, 2));
         GatewayConfig gateway = ConfigReader.read(certs.configuration(), Map.of());
-        config = gateway.identity();
+
         namespaces =
                 new TestNamespaces(new TestNamespaces.Store(), gateway, loader, new Alarms(clock, name -> {}), clock);
         crl = dir.resolve("alpha/crl.pem");
-        NamespaceConfig plain = config.namespaces().get(0);
-        namespace = new NamespaceConfig(
-                plain.name(),
-                plain.trustBundle(),
-                Optional.of(crl),
-                plain.jwks(),
-                plain.issuer(),
-                plain.requireTokenBinding(),
-                false);
+
+        config = TestTrustPolicies.withFiles(gateway, Map.of("crl", crl));
+        namespace = config.namespaces().get(0);
         first = certs.namespace("alpha").issuer();
         CertificateSpec another =
                 DevCerts.authoritySpec("alpha").subject("CN=second").validity(NOW, NOW.plus(Duration.ofDays(5)));
@@ -109,7 +101,7 @@ class TrustPolicyTest {
         for (CertificateAuthority authority : authorities) {
             pem.append(authority.credential().certificatePem());
         }
-        Files.writeString(namespace.trustBundle(), pem);
+        Files.writeString(namespace.paths().get("trust-bundle"), pem);
     }
 
     private void writeCrls(String pem) throws IOException {
@@ -119,9 +111,7 @@ class TrustPolicyTest {
     /** Reloads the trust files. Then simulates a restart, which must accept whatever the reload accepted (I3). */
     private void load() {
         namespaces.importFiles(namespace);
-        active = TestTrustPolicies.of(config.withNamespaces(List.of(namespace)), clock)
-                .find(namespace.name())
-                .material();
+        active = TestTrustPolicies.of(config, clock).find(namespace.name()).material();
         TrustMaterial reloaded = policies.find(namespace.name()).material();
         assertThat(reloaded.bundle().authorities()).isEqualTo(active.bundle().authorities());
         assertThat(reloaded.revocations())
@@ -356,7 +346,7 @@ class TrustPolicyTest {
         writeBundle(second);
         assertLoadFails("'CN=second' expired on 2030-01-06T00:00:00Z; renew the CA certificate");
         Files.writeString(
-                namespace.trustBundle(),
+                namespace.paths().get("trust-bundle"),
                 BadFile.expiredCaPem() + second.credential().certificatePem());
         assertLoadFails(
                 "expired on 2030-01-06T00:00:00Z, and all other CAs in the file have expired too; add a valid CA certificate");
@@ -376,7 +366,7 @@ class TrustPolicyTest {
     @Test
     void i2_anExpiredActiveCa_doesNotBlockKeyRevocation() throws Exception {
         clock.advance(Duration.ofDays(6)); // The second CA has expired.
-        Files.writeString(Path.of(namespace.jwks().address()), "{\"keys\":[]}");
+        Files.writeString(namespace.paths().get("jwks"), "{\"keys\":[]}");
         load();
         assertTrusted(issuedByFirst);
         assertRefused(issuedBySecond, "the CA 'CN=second' expired");
@@ -388,7 +378,7 @@ class TrustPolicyTest {
         writeCrls(second.revocationList());
         load();
         clock.advance(Duration.ofDays(6));
-        Files.writeString(Path.of(namespace.jwks().address()), "{\"keys\":[]}");
+        Files.writeString(namespace.paths().get("jwks"), "{\"keys\":[]}");
         load();
         assertThat(policies.usableKeyCount(namespace.name())).isZero();
     }
@@ -475,11 +465,11 @@ class TrustPolicyTest {
 
     @Test
     void i4_theSizeOfEachFile_isLimited() throws Exception {
-        Files.write(Path.of(namespace.jwks().address()), new byte[(1 << 20) + 1]);
+        Files.write(namespace.paths().get("jwks"), new byte[(1 << 20) + 1]);
         assertLoadFails("jwks.json has 1048577 bytes (expected: at most 1048576)");
         Files.write(crl, new byte[(4 << 20) + 1]);
         assertLoadFails("crl.pem has 4194305 bytes (expected: at most 4194304)");
-        Files.write(namespace.trustBundle(), new byte[(1 << 20) + 1]);
+        Files.write(namespace.paths().get("trust-bundle"), new byte[(1 << 20) + 1]);
         assertLoadFails("ca.pem has 1048577 bytes (expected: at most 1048576)");
     }
 }

@@ -99,8 +99,8 @@ class ConfigReaderTest {
         assertThat(config.get(Setting.MAX_TOKEN_LIFETIME)).isEqualTo(Duration.ofHours(1));
         assertThat(config.get(Setting.JWKS_REFRESH)).isEqualTo(Duration.ofSeconds(60));
         assertThat(config.get(Setting.JWKS_OUTAGE_TOLERANCE)).isEqualTo(Duration.ofHours(1));
-        assertThat(config.identity().namespaces().get(0).crl()).isEmpty();
-        assertThat(config.identity().namespaces().get(0).allowsCertificateOnlyDiscovery())
+        assertThat(config.namespaces().get(0).trustOnDisk().crl()).isEmpty();
+        assertThat(config.namespaces().get(0).trustOnDisk().allowsCertificateOnlyDiscovery())
                 .isFalse();
         assertThat(config.get(Setting.MAX_CONNECTION_AGE)).isEqualTo(Duration.ofHours(1));
         assertThat(config.get(Setting.TLS_MIN_VERSION)).isEqualTo("1.2");
@@ -200,15 +200,22 @@ class ConfigReaderTest {
         assertThat(config.namespaces())
                 .containsExactly(new NamespaceConfig(
                         new NamespaceName("alpha"),
-                        dir.resolve("alpha/ca.pem"),
-                        Optional.of(dir.resolve("alpha/crl.pem")),
-                        new KeySetConfig(
-                                dir.resolve("alpha/jwks.json").toUri(),
-                                Optional.empty(),
-                                KeySetConfig.DEFAULT_RSA_ALGORITHM),
-                        Optional.of("https://issuer.example.org"),
-                        false,
-                        true));
+                        Map.of(
+                                "issuer",
+                                "https://issuer.example.org",
+                                "jwks-rsa-algorithm",
+                                "RS256",
+                                "require-token-binding",
+                                "false",
+                                "discovery-credentials",
+                                "certificate"),
+                        Map.of(
+                                "trust-bundle",
+                                dir.resolve("alpha/ca.pem"),
+                                "crl",
+                                dir.resolve("alpha/crl.pem"),
+                                "jwks",
+                                dir.resolve("alpha/jwks.json"))));
     }
 
     @Test
@@ -324,8 +331,8 @@ class ConfigReaderTest {
     @Test
     void jwksUrl_mustUseHttps() throws IOException {
         GatewayConfig config = read(MINIMAL.replace("alpha/jwks.json", "https://keys.example.org/jwks"));
-        assertThat(config.identity().namespaces().get(0).jwks().address())
-                .isEqualTo(URI.create("https://keys.example.org/jwks"));
+        assertThat(config.namespaces().get(0).trustOnDisk().jwksUrl())
+                .hasValue(URI.create("https://keys.example.org/jwks"));
         assertThatThrownBy(() -> read(MINIMAL.replace("alpha/jwks.json", "http://keys.example.org/jwks")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("expected a file or an https URL");
@@ -334,11 +341,9 @@ class ConfigReaderTest {
     @Test
     void jwksCa_isAllowedOnlyWithAnHttpsUrl() throws IOException {
         String https = MINIMAL.replace("alpha/jwks.json", "https://keys.example.org/jwks");
-        NamespaceConfig namespace = read(https + "    jwks-ca: keys/ca.pem\n")
-                .identity()
-                .namespaces()
-                .get(0);
-        assertThat(namespace.jwks().authorities()).hasValue(dir.resolve("keys/ca.pem"));
+        NamespaceConfig namespace =
+                read(https + "    jwks-ca: keys/ca.pem\n").namespaces().get(0);
+        assertThat(namespace.paths()).containsEntry("jwks-ca", dir.resolve("keys/ca.pem"));
         assertThat(namespace.files()).containsExactly(dir.resolve("alpha/ca.pem"), dir.resolve("keys/ca.pem"));
         assertThatThrownBy(() -> read(MINIMAL + "    jwks-ca: keys/ca.pem\n"))
                 .hasMessage("namespaces.alpha.jwks-ca: 'keys/ca.pem' (allowed only if jwks is an https URL)");
@@ -348,13 +353,12 @@ class ConfigReaderTest {
 
     @Test
     void rsaAlgorithm_isConfigurable() throws IOException {
-        assertThat(read(MINIMAL).identity().namespaces().get(0).jwks().rsaAlgorithm())
+        assertThat(read(MINIMAL).namespaces().get(0).trustOnDisk().rsaAlgorithm())
                 .isEqualTo("RS256");
         assertThat(read(MINIMAL + "    jwks-rsa-algorithm: PS512\n")
-                        .identity()
                         .namespaces()
                         .get(0)
-                        .jwks()
+                        .trustOnDisk()
                         .rsaAlgorithm())
                 .isEqualTo("PS512");
         assertThatThrownBy(() -> read(MINIMAL + "    jwks-rsa-algorithm: HS256\n"))
@@ -366,9 +370,9 @@ class ConfigReaderTest {
     void issuer_isOptionalOnlyWithoutTokenBinding() throws IOException {
         String withoutIssuer = MINIMAL.replace("    issuer: https://issuer.example.org\n", "");
         assertThat(read(withoutIssuer + "    require-token-binding: false\n")
-                        .identity()
                         .namespaces()
                         .get(0)
+                        .trustOnDisk()
                         .issuer())
                 .isEmpty();
         assertThatThrownBy(() -> read(withoutIssuer)).hasMessage("namespaces.alpha.issuer: missing");
