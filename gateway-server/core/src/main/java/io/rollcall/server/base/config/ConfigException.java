@@ -1,5 +1,6 @@
 package io.rollcall.server.base.config;
 
+import io.rollcall.server.base.system.Problems;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,5 +13,11 @@ public final class ConfigException extends RuntimeException {
 
     public ConfigException(List<String> problems, @Nullable Throwable cause) {
         super(String.join("\n", problems), cause, false, false);
+    }
+
+    static void throwIfAny(Problems problems) {
+        if (!problems.all().isEmpty()) {
+            throw new ConfigException(problems.all());
+        }
     }
 }

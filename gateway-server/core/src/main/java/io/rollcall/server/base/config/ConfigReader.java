@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.net.Host;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.OpenFiles;
+import io.rollcall.server.base.system.Problems;
 import io.rollcall.text.Durations;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
@@ -25,7 +26,7 @@ public final class ConfigReader {
 
     private final ConfigFile file;
     private final Map<String, String> options;
-    private final ConfigErrors problems = new ConfigErrors();
+    private final Problems problems = new Problems();
     /** The values that were parsed successfully. */
     private final Map<Setting<?>, Object> values = new HashMap<>();
 
@@ -59,7 +60,7 @@ public final class ConfigReader {
         fitConnectionsToOpenFiles();
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
-        problems.throwIfAny();
+        ConfigException.throwIfAny(problems);
         Settings settings = Settings.of(values);
         NamespaceSettings explicitTimeouts = NamespaceSettings.NONE;
         for (Setting<?> setting : List.of(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT)) {
@@ -122,11 +123,7 @@ public final class ConfigReader {
     /** Checks the rules that a single setting's parser does not enforce, such as constraints between two settings. */
     private void checkConstraints() {
         checkIfParsed(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT, (interval, timeout) -> {
-            try {
-                LeaseTiming.of(interval, timeout);
-            } catch (IllegalArgumentException e) {
-                problems.add(String.valueOf(e.getMessage()));
-            }
+            problems.check(() -> LeaseTiming.of(interval, timeout));
         });
         checkIfParsed(Setting.CONSOLE_ADMIN_PASSWORD_FILE, Setting.DATA_DIR, (password, dataDir) -> {
             if (password.equals(Optional.of(dataDir.resolve("console-admin-password")))) {

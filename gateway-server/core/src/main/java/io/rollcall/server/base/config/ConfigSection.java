@@ -1,6 +1,7 @@
 package io.rollcall.server.base.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.base.system.UserPath;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,14 +19,14 @@ final class ConfigSection {
     private final JsonNode tree;
     private final String keyPrefix;
     private final Path directory;
-    private final ConfigErrors problems;
+    private final Problems problems;
     private final List<String> knownKeys = new ArrayList<>();
 
     /**
      * @param keyPrefix the prefix of this section's keys in error messages, such as {@code namespaces.alpha.}
      * @param directory the directory against which relative paths are resolved
      */
-    ConfigSection(JsonNode tree, String keyPrefix, Path directory, ConfigErrors problems) {
+    ConfigSection(JsonNode tree, String keyPrefix, Path directory, Problems problems) {
         this.tree = tree;
         this.keyPrefix = keyPrefix;
         this.directory = directory;
@@ -116,7 +117,7 @@ final class ConfigSection {
         rejectUnknownKeys(tree, keyPrefix, knownKeys, problems);
     }
 
-    static void rejectUnknownKeys(JsonNode tree, String keyPrefix, List<String> known, ConfigErrors problems) {
+    static void rejectUnknownKeys(JsonNode tree, String keyPrefix, List<String> known, Problems problems) {
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
             if (!known.contains(entry.getKey())) {
                 problems.add(keyPrefix + entry.getKey() + ": unknown key" + NearestName.hint(entry.getKey(), known));

@@ -3,6 +3,7 @@ package io.rollcall.server.base.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
+import io.rollcall.server.base.system.Problems;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,7 @@ public sealed interface NamespaceDefinition {
      * @throws ConfigException if the section is invalid or names a file that was not sent
      */
     static NamespaceDefinition parse(String name, JsonNode section, Map<String, byte[]> files) {
-        ConfigErrors problems = new ConfigErrors();
+        Problems problems = new Problems();
         if (section.toString().length() > MAX_SECTION_LENGTH) {
             throw new ConfigException(List.of("the definition has more than " + MAX_SECTION_LENGTH + " characters"));
         }
@@ -54,14 +55,14 @@ public sealed interface NamespaceDefinition {
         NamespaceSettings settings = reader.settings();
         if (reader.isManaged()) {
             Optional<Managed> managed = reader.managed(settings, path -> sent(path, files));
-            problems.throwIfAny();
+            ConfigException.throwIfAny(problems);
             return managed.orElseThrow();
         }
         Optional<NamespaceConfig> config = reader.trust();
         if (!section.has(ExternalTrust.BUNDLE) && !section.has(ExternalTrust.JWKS)) {
             problems.add("if the gateway should issue this namespace's credentials, set 'managed: true'");
         }
-        problems.throwIfAny();
+        ConfigException.throwIfAny(problems);
         return new External(
                 config.orElseThrow().trust((key, path) -> sent(section.path(key).asText(), files)), settings);
     }

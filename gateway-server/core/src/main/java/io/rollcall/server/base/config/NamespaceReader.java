@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
+import io.rollcall.server.base.system.Problems;
 import io.rollcall.text.Durations;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -39,11 +40,11 @@ final class NamespaceReader {
     private final String name;
     private final ConfigSection keys;
     private final ConfigSection quotas;
-    private final ConfigErrors problems;
+    private final Problems problems;
     private final Map<String, String> options = new HashMap<>();
     private final Map<String, Path> paths = new LinkedHashMap<>();
 
-    NamespaceReader(String name, JsonNode section, Path directory, ConfigErrors problems) {
+    NamespaceReader(String name, JsonNode section, Path directory, Problems problems) {
         this.name = name;
         this.keys = new ConfigSection(section, "namespaces." + name + ".", directory, problems);
         this.quotas = keys.section("quotas");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.base.system.InputFile;
+import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.GeneratedDocs;
@@ -95,7 +96,7 @@ class SettingsReferenceTest {
 
     private static Set<String> namespaceKeys() {
         NamespaceReader section =
-                new NamespaceReader("alpha", new ObjectMapper().createObjectNode(), Path.of(""), new ConfigErrors());
+                new NamespaceReader("alpha", new ObjectMapper().createObjectNode(), Path.of(""), new Problems());
         section.settings();
         assertThat(section.trust()).isEmpty();
         assertThat(section.isManaged()).isFalse();
