@@ -12,6 +12,7 @@ import io.rollcall.server.access.https.MonitoringEndpoint;
 import io.rollcall.server.access.https.PemIdentity;
 import io.rollcall.server.access.https.SecurityHeaders;
 import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.AccountOperations;
 import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.admin.accounts.AccountsPage;
 import io.rollcall.server.admin.accounts.AdministratorReset;
@@ -19,6 +20,7 @@ import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.ConfiguredToken;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.accounts.ResetRequest;
+import io.rollcall.server.admin.accounts.TokenOperations;
 import io.rollcall.server.admin.accounts.TokensPage;
 import io.rollcall.server.admin.actions.ActionPage;
 import io.rollcall.server.admin.actions.ActionPages;
@@ -196,6 +198,8 @@ public final class AdminConsole implements AutoCloseable {
         Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);
+        AccountOperations accountOperations = new AccountOperations(accounts, actions);
+        TokenOperations tokenOperations = new TokenOperations(tokens, actions);
         ActionPage action = new ActionPage(pages, actions);
 
         ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints);
@@ -218,8 +222,8 @@ public final class AdminConsole implements AutoCloseable {
                             new OidcSignInPage(oidc, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
             new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
-            new AccountsPage(accounts, tokens, pages, actions, clock).register(config.routes);
-            new TokensPage(tokens, pages, actions, clock).register(config.routes);
+            new AccountsPage(accountOperations, tokens, pages, clock).register(config.routes);
+            new TokensPage(tokenOperations, pages, clock).register(config.routes);
             new OverviewPage(pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);
             new SearchPage().register(config.routes);
@@ -249,7 +253,7 @@ public final class AdminConsole implements AutoCloseable {
             new NodeApi(nodeActions).register(config.routes);
             new EventApi().register(config.routes);
             new SecurityApi().register(config.routes);
-            new AccountApi(accounts, tokens, actions).register(config.routes);
+            new AccountApi(accountOperations, tokenOperations, actions).register(config.routes);
             new OperationApi(actions, isClustered).register(config.routes);
             openApi.register(config.routes);
             endpoints.forEach(endpoint -> endpoint.register(config.routes));

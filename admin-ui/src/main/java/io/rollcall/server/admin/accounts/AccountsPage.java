@@ -4,7 +4,6 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.page.ApiEquivalent;
-import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.FormVersion;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
@@ -22,30 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A user who administers only some namespaces cannot open the page, because even a "name already exists" error would
  * reveal another tenant's users.
  */
-public final class AccountsPage {
+public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages pages, Clock clock) {
 
     private static final String PATH = "/accounts";
     private static final String ACCOUNT_PATH = PATH + "/{user}";
 
-    private final Accounts accounts;
-    private final ApiTokens tokens;
-    private final Pages pages;
-    private final AuditedActions actions;
-    private final AccountOperations operations;
-    private final Clock clock;
-
-    public AccountsPage(Accounts accounts, ApiTokens tokens, Pages pages, AuditedActions actions, Clock clock) {
-        this.accounts = accounts;
-        this.tokens = tokens;
-        this.pages = pages;
-        this.actions = actions;
-        this.operations = new AccountOperations(accounts, actions);
-        this.clock = clock;
-    }
-
     public void register(RoutesConfig routes) {
-        routes.before(PATH, actions::requireAccountManager);
-        routes.before(PATH + "/*", actions::requireAccountManager);
+        routes.before(PATH, operations.actions()::requireAccountManager);
+        routes.before(PATH + "/*", operations.actions()::requireAccountManager);
         routes.get(PATH, ctx -> showList(ctx, null, "", AccessFields.DEFAULTS, ""));
         routes.post(PATH, this::add);
         routes.get(ACCOUNT_PATH, ctx -> {
@@ -112,11 +95,18 @@ public final class AccountsPage {
                 new ApiEquivalent("/api/v1/accounts"),
                 "accounts.jte",
                 new AccountsModel(
-                        user.user(), user.csrf(), accounts.all(), clock.instant(), issued, name, access, refusal));
+                        user.user(),
+                        user.csrf(),
+                        operations.accounts().all(),
+                        clock.instant(),
+                        issued,
+                        name,
+                        access,
+                        refusal));
     }
 
     private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
-        boolean isLastManager = accounts.isLastManager(account);
+        boolean isLastManager = operations.accounts().isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
         List<IssuedCredential> issued =
                 IssuedCredential.of(account.name(), tokens.all(), Viewer.of(ctx).facade(), clock.instant());

@@ -4,7 +4,6 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.page.ApiEquivalent;
-import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.FormVersion;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
@@ -15,28 +14,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /api-tokens}, the page for managing API tokens. It requires the administrator role in all namespaces. */
-public final class TokensPage {
+public record TokensPage(TokenOperations operations, Pages pages, Clock clock) {
 
     private static final String PATH = "/api-tokens";
     private static final String DEFAULT_LIFETIME = Durations.format(TokenOperations.DEFAULT_LIFETIME);
 
-    private final ApiTokens tokens;
-    private final Pages pages;
-    private final AuditedActions actions;
-    private final TokenOperations operations;
-    private final Clock clock;
-
-    public TokensPage(ApiTokens tokens, Pages pages, AuditedActions actions, Clock clock) {
-        this.tokens = tokens;
-        this.pages = pages;
-        this.actions = actions;
-        this.operations = new TokenOperations(tokens, actions);
-        this.clock = clock;
-    }
-
     public void register(RoutesConfig routes) {
-        routes.before(PATH, actions::requireAccountManager);
-        routes.before(PATH + "/*", actions::requireAccountManager);
+        routes.before(PATH, operations.actions()::requireAccountManager);
+        routes.before(PATH + "/*", operations.actions()::requireAccountManager);
         routes.get(PATH, ctx -> show(ctx, null, "", DEFAULT_LIFETIME, AccessFields.DEFAULTS, ""));
         routes.post(PATH, this::create);
         routes.post(PATH + "/{token}/revoke", this::revoke);
@@ -78,6 +63,7 @@ public final class TokensPage {
                 "API tokens",
                 new ApiEquivalent("/api/v1/api-tokens"),
                 "tokens.jte",
-                new TokensModel(csrf, tokens.all(), clock.instant(), issued, name, lifetime, access, refusal));
+                new TokensModel(
+                        csrf, operations.tokens().all(), clock.instant(), issued, name, lifetime, access, refusal));
     }
 }

@@ -6,9 +6,7 @@ import io.javalin.http.Handler;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.AccountOperations;
-import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.admin.accounts.ApiToken;
-import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.IssuedSecret;
 import io.rollcall.server.admin.accounts.TokenOperations;
 import io.rollcall.server.admin.page.AuditedActions;
@@ -29,27 +27,13 @@ import org.jspecify.annotations.Nullable;
  * only in the response that creates it. Like the corresponding pages, these endpoints require the administrator role in
  * all namespaces.
  */
-public final class AccountApi {
+public record AccountApi(AccountOperations accountOperations, TokenOperations tokenOperations, AuditedActions actions) {
 
     private static final String ACCOUNTS = "/api/v1/accounts";
     private static final String TOKENS = "/api/v1/api-tokens";
     private static final String ROLE = "role";
     private static final String NAMESPACES = "namespaces";
     private static final String ALL_NAMESPACES = "all_namespaces";
-
-    private final Accounts accounts;
-    private final ApiTokens tokens;
-    private final AuditedActions actions;
-    private final AccountOperations accountOperations;
-    private final TokenOperations tokenOperations;
-
-    public AccountApi(Accounts accounts, ApiTokens tokens, AuditedActions actions) {
-        this.accounts = accounts;
-        this.tokens = tokens;
-        this.actions = actions;
-        this.accountOperations = new AccountOperations(accounts, actions);
-        this.tokenOperations = new TokenOperations(tokens, actions);
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(ACCOUNTS, forManagers(this::listAccounts));
@@ -70,7 +54,9 @@ public final class AccountApi {
     }
 
     private void listAccounts(Context ctx) {
-        ctx.json(Map.of("accounts", accounts.all().stream().map(User::of).toList()));
+        ctx.json(Map.of(
+                "accounts",
+                accountOperations.accounts().all().stream().map(User::of).toList()));
     }
 
     private void addAccount(Context ctx) {
@@ -99,7 +85,9 @@ public final class AccountApi {
     }
 
     private void listTokens(Context ctx) {
-        ctx.json(Map.of("api_tokens", tokens.all().stream().map(Token::of).toList()));
+        ctx.json(Map.of(
+                "api_tokens",
+                tokenOperations.tokens().all().stream().map(Token::of).toList()));
     }
 
     private void createToken(Context ctx) throws ActionRefusedException {
@@ -110,7 +98,7 @@ public final class AccountApi {
                         "lifetime", TokenOperations.MIN_LIFETIME.toSeconds(), TokenOperations.MAX_LIFETIME.toSeconds())
                 .map(Duration::ofSeconds)
                 .orElse(TokenOperations.DEFAULT_LIFETIME);
-        if (tokens.isTaken(name)) {
+        if (tokenOperations.tokens().isTaken(name)) {
             throw ActionRefusedException.unchanged("already_exists", "a token named " + name + " already exists");
         }
         IssuedSecret issued = body.validated("name", () -> tokenOperations.create(ctx, name, access, lifetime));
