@@ -295,7 +295,7 @@ public final class AdminConsole implements AutoCloseable {
         return Stream.concat(
                         OidcSignInPage.PATHS.stream(),
                         endpoints.stream().flatMap(endpoint -> endpoint.paths().stream()))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns the port on which the console listens. */

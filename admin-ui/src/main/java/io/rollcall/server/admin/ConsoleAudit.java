@@ -7,7 +7,6 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditRateLimiter;
-import io.rollcall.server.store.audit.AuditTrail;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,16 +20,12 @@ import org.jspecify.annotations.Nullable;
  * because it may be a password typed into the wrong field. {@code address} is the client's IP address, taken from the
  * socket and never from a header.
  */
-public final class ConsoleAudit {
+public record ConsoleAudit(Audit audit, Clock clock) {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
     /** The budget for each type of event that a signed-in user can repeat at will. */
     private static final AuditRateLimiter.Budget USER_BUDGET =
             new AuditRateLimiter.Budget(30, 1.0 / 60, Duration.ofMinutes(1));
-
-    private final AuditTrail trail;
-    private final AuditRateLimiter limiter;
-    private final Clock clock;
 
     /**
      * An action that a console user requests.
@@ -85,12 +80,6 @@ public final class ConsoleAudit {
         FAILED
     }
 
-    public ConsoleAudit(Audit audit, Clock clock) {
-        this.trail = audit.trail();
-        this.limiter = audit.limiter();
-        this.clock = clock;
-    }
-
     public void signedIn(String user, String address) {
         enqueueAccepted(user, event(Kind.SIGN_IN, user, address));
     }
@@ -101,8 +90,8 @@ public final class ConsoleAudit {
     }
 
     public void signInRefused(String user, String address, RefusalReason reason) {
-        if (limiter.tryAcquire(Kind.SIGN_IN, null, reason.name(), REFUSAL_BUDGET)) {
-            trail.enqueue(event(Kind.SIGN_IN, user, address).refused(reason.name()));
+        if (audit.limiter().tryAcquire(Kind.SIGN_IN, null, reason.name(), REFUSAL_BUDGET)) {
+            audit.trail().enqueue(event(Kind.SIGN_IN, user, address).refused(reason.name()));
         }
     }
 
@@ -116,7 +105,7 @@ public final class ConsoleAudit {
      * @throws IOException if the action could not be recorded; it must then not be executed
      */
     public void recordAction(String user, String address, UserAction action) throws IOException {
-        trail.record(permitted(user, address, action).accepted());
+        audit.trail().record(permitted(user, address, action).accepted());
     }
 
     /** Records that an action was refused or failed. */
@@ -124,9 +113,10 @@ public final class ConsoleAudit {
         AuditRateLimiter.Budget budget = user.isEmpty() ? REFUSAL_BUDGET : USER_BUDGET;
         if (reason == RefusalReason.FAILED) {
             // A failure corrects an earlier "accepted" record, so it is never suppressed. The console limits actions.
-            trail.enqueue(permitted(user, address, action).refused(reason.name()));
-        } else if (limiter.tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), caller(user), budget)) {
-            trail.enqueue(event(user, address, action).refused(reason.name()));
+            audit.trail().enqueue(permitted(user, address, action).refused(reason.name()));
+        } else if (audit.limiter()
+                .tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), caller(user), budget)) {
+            audit.trail().enqueue(event(user, address, action).refused(reason.name()));
         }
     }
 
@@ -137,8 +127,8 @@ public final class ConsoleAudit {
     }
 
     private void enqueueAccepted(String user, AuditEvent event) {
-        if (limiter.tryAcquire(event.kind(), null, "ACCEPTED", caller(user), USER_BUDGET)) {
-            trail.enqueue(event.accepted());
+        if (audit.limiter().tryAcquire(event.kind(), null, "ACCEPTED", caller(user), USER_BUDGET)) {
+            audit.trail().enqueue(event.accepted());
         }
     }
 

@@ -18,12 +18,7 @@ import java.util.List;
  * supported. The caller's authenticated identity determines the namespace, and the caller receives only that
  * namespace's nodes. This class is thread-safe.
  */
-final class AdsApi implements XdsApi {
-    private final XdsContext context;
-
-    AdsApi(XdsContext context) {
-        this.context = context;
-    }
+record AdsApi(XdsContext context) implements XdsApi {
 
     @Override
     public List<ServerServiceDefinition> services() {

@@ -8,20 +8,15 @@ import java.util.function.Function;
 /**
  * The protocol's fixed limits on the text that a node sends. The gateway enforces them, and the client checks them
  * before it accepts an update. Messages never quote the text, which may be malicious.
+ *
+ * @param refusal creates the exception that a failed check throws, from a message that names the field
  */
-public final class FieldRules {
+public record FieldRules(Function<String, RuntimeException> refusal) {
     public static final int MAX_CAPABILITIES = 64;
     public static final int MAX_METADATA_BYTES = 16 << 10;
     private static final int MAX_METADATA_ENTRIES = 64;
     private static final int MAX_NAME_LENGTH = 128;
     private static final int MAX_METADATA_VALUE_LENGTH = 1024;
-
-    private final Function<String, RuntimeException> refusal;
-
-    /** @param refusal creates the exception that a failed check throws, from a message that names the field */
-    public FieldRules(Function<String, RuntimeException> refusal) {
-        this.refusal = refusal;
-    }
 
     /** Checks the number, the lengths and the characters of a node's capabilities and metadata. */
     public void checkDetails(List<String> capabilities, Map<String, String> metadata) {

@@ -8,16 +8,16 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Requests a new password for the console's first administrator from outside the gateway's process. */
-public final class PasswordReset {
+/**
+ * Requests a new password for the console's first administrator from outside the gateway's process.
+ *
+ * @param timeout how long to wait for a running gateway to apply the reset
+ */
+public record PasswordReset(Path dataDir, Duration timeout, SecureRandom random) {
     public static final String USER = FirstAdministrator.USER;
     public static final Duration PASSWORD_LIFETIME = OneTimePassword.LIFETIME;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-    private final Path dataDir;
-    private final Duration timeout;
-    private final SecureRandom random;
 
     /**
      * @param password the one-time password
@@ -29,13 +29,6 @@ public final class PasswordReset {
         public String toString() {
             return "Result[isApplied=" + isApplied + "]";
         }
-    }
-
-    /** @param timeout how long to wait for a running gateway to apply the reset */
-    public PasswordReset(Path dataDir, Duration timeout, SecureRandom random) {
-        this.dataDir = dataDir;
-        this.timeout = timeout;
-        this.random = random;
     }
 
     /** @throws IOException if the data directory is unusable, or the gateway fails or does not respond */

@@ -36,36 +36,21 @@ import java.util.Set;
  * <p>To prevent CSRF, a state-changing browser request must come from the console's own origin. The filter checks the
  * {@code Sec-Fetch-Site} header, or the {@code Origin} header if {@code Sec-Fetch-Site} is absent. If the user is
  * signed in, the request must also carry the session's CSRF token.
+ *
+ * @param exemptPaths the paths that need no session, because they are public or check their own credentials
  */
-public final class AuthFilter {
+public record AuthFilter(
+        Sessions sessions,
+        ApiTokenAuthenticator tokens,
+        AdminFacade.Factory facades,
+        ConsoleAudit audit,
+        ConsoleOrigin origin,
+        Set<String> exemptPaths) {
 
     static final String SIGN_IN = "/signin";
     static final String SIGN_OUT = "/signout";
     private static final Set<HandlerType> SAFE_METHODS = Set.of(HandlerType.GET, HandlerType.HEAD);
     private static final Set<String> ONE_TIME_PASSWORD_PATHS = Set.of(SIGN_IN, SIGN_OUT, AccountPage.PASSWORD_PATH);
-
-    private final Sessions sessions;
-    private final ApiTokenAuthenticator tokens;
-    private final AdminFacade.Factory facades;
-    private final ConsoleAudit audit;
-    private final ConsoleOrigin origin;
-    private final Set<String> exemptPaths;
-
-    /** @param exemptPaths the paths that need no session, because they are public or check their own credentials */
-    public AuthFilter(
-            Sessions sessions,
-            ApiTokenAuthenticator tokens,
-            AdminFacade.Factory facades,
-            ConsoleAudit audit,
-            ConsoleOrigin origin,
-            Set<String> exemptPaths) {
-        this.sessions = sessions;
-        this.tokens = tokens;
-        this.facades = facades;
-        this.audit = audit;
-        this.origin = origin;
-        this.exemptPaths = Set.copyOf(exemptPaths);
-    }
 
     public void register(RoutesConfig routes) {
         routes.before(this::check);

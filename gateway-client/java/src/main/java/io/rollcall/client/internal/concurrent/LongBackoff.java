@@ -11,23 +11,14 @@ import java.util.random.RandomGenerator;
  * runs after at most 30 s, or as soon as a credential file changes. The delay is short because the fix may happen at
  * the gateway, where the client cannot observe it. Not thread-safe: each session or watch has its own instance, and
  * uses it from one thread at a time.
+ *
+ * @param stamps supplies a value that changes whenever a credential file changes
  */
-public final class LongBackoff {
+public record LongBackoff(SessionScheduler scheduler, RandomGenerator random, Supplier<List<String>> stamps) {
     public static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
     private static final int MIN_RETRIES_PER_LEASE = 5;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-    private final SessionScheduler scheduler;
-    private final RandomGenerator random;
-    private final Supplier<List<String>> stamps;
-
-    /** @param stamps supplies a value that changes whenever a credential file changes */
-    public LongBackoff(SessionScheduler scheduler, RandomGenerator random, Supplier<List<String>> stamps) {
-        this.scheduler = scheduler;
-        this.random = random;
-        this.stamps = stamps;
-    }
 
     /** Returns the longest delay for a session, which must retry several times before its lease expires. */
     public static Duration maxDelay(Duration lease) {

@@ -16,17 +16,9 @@ import org.slf4j.LoggerFactory;
  * <p>A reply can be older than the requested position if the registry was restored. The read is then repeated at the
  * next address. If the last reply is still older, the client continues from that reply.
  */
-public final class Reads {
+public record Reads(RetryingCalls calls, ChannelPool pool) {
     private static final Logger log = LoggerFactory.getLogger(Reads.class);
     private static final int MAX_ATTEMPTS = 3;
-
-    private final RetryingCalls calls;
-    private final ChannelPool pool;
-
-    public Reads(RetryingCalls calls, ChannelPool pool) {
-        this.calls = calls;
-        this.pool = pool;
-    }
 
     /** Returns whether the request has a {@code not_before} field. */
     public static boolean acceptsPosition(Message request) {

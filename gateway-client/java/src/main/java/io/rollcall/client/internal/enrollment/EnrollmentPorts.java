@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** Sends a request to one gateway's enrollment port after another, until a gateway accepts or refuses it. */
-final class EnrollmentPorts {
+record EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator random) {
     /** An address's share is at least a third of the remaining time, however many addresses there are. */
     private static final int MAX_SHARES = 3;
 
@@ -26,16 +26,6 @@ final class EnrollmentPorts {
             EnrollmentFailures.UNTRUSTED_SERVER,
             EnrollmentFailures.WRONG_HOST_NAME,
             EnrollmentFailures.INVALID_REPLY);
-
-    private final Clock clock;
-    private final LongSupplier nanoTime;
-    private final RandomGenerator random;
-
-    EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator random) {
-        this.clock = clock;
-        this.nanoTime = nanoTime;
-        this.random = random;
-    }
 
     /**
      * Tries each address at most once, and divides the timeout among them. The first address is random, which spreads

@@ -42,18 +42,12 @@ import org.slf4j.LoggerFactory;
  * <p>Only the key is secret. The other files are readable by everyone who can enter the directory, so that a renewal by
  * another user, such as root, does not lock the owner out.
  */
-final class EnrollmentWriter {
+record EnrollmentWriter(Path path) {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentWriter.class);
     /** A newer {@code issued-…} directory is not deleted, because another process may be about to publish it. */
     private static final Duration MIN_AGE = Duration.ofMinutes(1);
     /** The setgid bit, and the group's permission to enter. Kubernetes sets both on a volume with an fsGroup. */
     private static final int SHARED_WITH_GROUP = 02010;
-
-    private final Path path;
-
-    EnrollmentWriter(Path path) {
-        this.path = path;
-    }
 
     /** Creates the directory and the key, unless they exist. */
     void createKey() {

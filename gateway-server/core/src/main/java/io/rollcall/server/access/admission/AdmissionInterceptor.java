@@ -27,36 +27,19 @@ import org.jspecify.annotations.Nullable;
  * another namespace's quota. A call that exceeds a limit is refused before the service does any work.
  *
  * <p>Calls are intercepted on the event loops. Replies may be sent from any thread.
+ *
+ * @param random the source of jitter for retry delays; must be thread-safe
+ * @param maxHeaderBytes the maximum size of a call's headers
  */
-public final class AdmissionInterceptor implements ServerInterceptor {
-    private final MethodTraffic traffic;
-    private final Function<NamespaceName, Quotas> quotas;
-    private final GatewayBudget budget;
-    private final Ticker ticker;
-    private final RandomGenerator random;
-    private final int maxHeaderBytes;
-    private final Function<NamespaceName, NamespaceRuntime> runtimes;
-
-    /**
-     * @param random the source of jitter for retry delays; must be thread-safe
-     * @param maxHeaderBytes the maximum size of a call's headers
-     */
-    public AdmissionInterceptor(
-            MethodTraffic traffic,
-            Function<NamespaceName, Quotas> quotas,
-            GatewayBudget budget,
-            Function<NamespaceName, NamespaceRuntime> runtimes,
-            Ticker ticker,
-            RandomGenerator random,
-            int maxHeaderBytes) {
-        this.traffic = traffic;
-        this.quotas = quotas;
-        this.budget = budget;
-        this.runtimes = runtimes;
-        this.ticker = ticker;
-        this.random = random;
-        this.maxHeaderBytes = maxHeaderBytes;
-    }
+public record AdmissionInterceptor(
+        MethodTraffic traffic,
+        Function<NamespaceName, Quotas> quotas,
+        GatewayBudget budget,
+        Function<NamespaceName, NamespaceRuntime> runtimes,
+        Ticker ticker,
+        RandomGenerator random,
+        int maxHeaderBytes)
+        implements ServerInterceptor {
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

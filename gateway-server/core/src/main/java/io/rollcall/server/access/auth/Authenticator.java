@@ -35,24 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * Open connections are registered with {@link Connections}, which periodically closes any connection whose credentials
  * have been revoked. All methods are thread-safe and non-blocking, and may be called on event loops.
+ *
+ * @param connections the open connections, used to check that each call's connection is still valid
+ * @param listener notified when a connection is accepted or refused, and when a token is accepted
  */
-public final class Authenticator {
-    private final ClientTrustManager trust;
-    private final Connections connections;
-    private final TokenCache tokens;
-    private final IdentityListener listener;
-
-    /**
-     * @param connections the open connections, used to check that each call's connection is still valid
-     * @param listener notified when a connection is accepted or refused, and when a token is accepted
-     */
-    public Authenticator(
-            ClientTrustManager trust, Connections connections, TokenCache tokens, IdentityListener listener) {
-        this.trust = trust;
-        this.connections = connections;
-        this.tokens = tokens;
-        this.listener = listener;
-    }
+public record Authenticator(
+        ClientTrustManager trust, Connections connections, TokenCache tokens, IdentityListener listener) {
 
     /**
      * Registers a connection after its TLS handshake has completed.

@@ -24,20 +24,14 @@ import java.util.function.Function;
  *
  * <p>The {@code ServerCall} passed to this interceptor must be thread-safe, because a revocation may close the call
  * from one thread while another thread is sending on it.
+ *
+ * @param requirements a function that returns the credentials required to call a given gRPC method
  */
-public final class IdentityInterceptor implements ServerInterceptor {
+public record IdentityInterceptor(
+        Authenticator authenticator, Function<MethodDescriptor<?, ?>, RequiredCredentials> requirements)
+        implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final Authenticator authenticator;
-    private final Function<MethodDescriptor<?, ?>, RequiredCredentials> requirements;
-
-    /** @param requirements a function that returns the credentials required to call a given gRPC method */
-    public IdentityInterceptor(
-            Authenticator authenticator, Function<MethodDescriptor<?, ?>, RequiredCredentials> requirements) {
-        this.authenticator = authenticator;
-        this.requirements = requirements;
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

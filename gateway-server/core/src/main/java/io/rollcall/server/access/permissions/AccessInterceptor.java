@@ -14,12 +14,7 @@ import io.rollcall.server.access.grpc.CurrentCall;
  * <p>This interceptor must run after the {@link io.rollcall.server.access.grpc.IdentityInterceptor}, which identifies
  * the caller.
  */
-public final class AccessInterceptor implements ServerInterceptor {
-    private final MethodPermissions permissions;
-
-    public AccessInterceptor(MethodPermissions permissions) {
-        this.permissions = permissions;
-    }
+public record AccessInterceptor(MethodPermissions permissions) implements ServerInterceptor {
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

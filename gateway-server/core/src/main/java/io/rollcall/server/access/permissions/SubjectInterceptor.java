@@ -13,12 +13,7 @@ import io.rollcall.server.base.identity.Caller;
  * including stream messages. This interceptor must be the last one before the service, because earlier interceptors
  * receive requests as raw bytes and cannot read their fields.
  */
-public final class SubjectInterceptor implements ServerInterceptor {
-    private final MethodPermissions permissions;
-
-    public SubjectInterceptor(MethodPermissions permissions) {
-        this.permissions = permissions;
-    }
+public record SubjectInterceptor(MethodPermissions permissions) implements ServerInterceptor {
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

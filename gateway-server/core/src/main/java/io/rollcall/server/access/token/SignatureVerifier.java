@@ -14,23 +14,14 @@ import java.util.stream.Collectors;
 /**
  * Verifies a token's header and signature (RFC 7515 §4.1). The token must be signed by one of the namespace's keys,
  * using that key's algorithm. This class is immutable and thread-safe.
+ *
+ * @param requireKid whether tokens must have a {@code kid} header. If false, a token without {@code kid} is checked
+ *     against every key for the token's algorithm (JWT-SVID §2.2), or refused if there are too many such keys.
+ * @param onUnknownKey called when a token was signed with an unknown key. This callback must not block.
  */
-final class SignatureVerifier {
+record SignatureVerifier(boolean requireKid, Runnable onUnknownKey) {
     private static final Set<String> TYPES = Set.of("jwt", "jose", "at+jwt"); // RFC 9068 §2.1 defines at+jwt
     private static final String MEDIA_TYPE_PREFIX = "application/";
-
-    private final boolean requireKid;
-    private final Runnable onUnknownKey;
-
-    /**
-     * @param requireKid whether tokens must have a {@code kid} header. If false, a token without {@code kid} is checked
-     *     against every key for the token's algorithm (JWT-SVID §2.2), or refused if there are too many such keys.
-     * @param onUnknownKey called when a token was signed with an unknown key. This callback must not block.
-     */
-    SignatureVerifier(boolean requireKid, Runnable onUnknownKey) {
-        this.requireKid = requireKid;
-        this.onUnknownKey = onUnknownKey;
-    }
 
     /** @throws RefusedException TOKEN_MALFORMED if the header has an unsupported parameter or lacks a required one */
     void checkHeader(JWSHeader header) {

@@ -11,21 +11,8 @@ import io.rollcall.server.registry.liveness.LeaseSweeper;
  * Decides whether clients should use this gateway. The readiness probe, the standard gRPC health service, the
  * {@code HealthCheck} method and Prometheus service discovery all get their result here. Thread-safe; never blocks.
  */
-public final class Readiness {
-    private final ServingState serving;
-    private final Cluster cluster;
-    private final Forwarding forwarding;
-    private final Registry registry;
-    private final LeaseSweeper sweeper;
-
-    public Readiness(
-            ServingState serving, Cluster cluster, Forwarding forwarding, Registry registry, LeaseSweeper sweeper) {
-        this.serving = serving;
-        this.cluster = cluster;
-        this.forwarding = forwarding;
-        this.registry = registry;
-        this.sweeper = sweeper;
-    }
+public record Readiness(
+        ServingState serving, Cluster cluster, Forwarding forwarding, Registry registry, LeaseSweeper sweeper) {
 
     /** Returns false once the watchdog has detected a hung or dead thread. This is the result of {@code /livez}. */
     public boolean isLive() {

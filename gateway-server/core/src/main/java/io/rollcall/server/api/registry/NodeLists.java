@@ -13,14 +13,7 @@ import org.jspecify.annotations.Nullable;
  * each group is cached and shared by all replies. A cached encoding is updated when one of its nodes changes or when
  * its {@code last_seen} values are older than {@link RegistryMessages#CACHE_TTL_NANOS}. Thread-safe.
  */
-public final class NodeLists {
-    private final RegistryMessages messages;
-    private final Ticker ticker;
-
-    public NodeLists(RegistryMessages messages, Ticker ticker) {
-        this.messages = messages;
-        this.ticker = ticker;
-    }
+public record NodeLists(RegistryMessages messages, Ticker ticker) {
 
     /**
      * Encodes the nodes of a query result as elements of a repeated protobuf field, whose field number is

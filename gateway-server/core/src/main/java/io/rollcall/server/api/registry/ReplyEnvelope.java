@@ -22,18 +22,11 @@ import org.jspecify.annotations.Nullable;
  *
  * The generated protobuf builders have no common interface for these fields, so this class looks the fields up by name
  * in each message's descriptor. Thread-safe.
+ *
+ * @param registryId the id of the registry that all replies describe
  */
-public final class ReplyEnvelope {
+public record ReplyEnvelope(String registryId, Freshness freshness) {
     private static final Map<Descriptor, Fields> FIELDS = new ConcurrentHashMap<>();
-
-    private final String registryId;
-    private final Freshness freshness;
-
-    /** @param registryId the id of the registry that all replies describe */
-    public ReplyEnvelope(String registryId, Freshness freshness) {
-        this.freshness = freshness;
-        this.registryId = registryId;
-    }
 
     private record Fields(
             FieldDescriptor revision,
