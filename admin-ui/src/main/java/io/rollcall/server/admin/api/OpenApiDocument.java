@@ -1,9 +1,8 @@
 package io.rollcall.server.admin.api;
 
+import com.google.common.io.Resources;
 import io.javalin.config.RoutesConfig;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Objects;
 
 /** Serves {@code /api/v1/openapi.yaml}. {@code OpenApiIT} checks this hand-written document against the routes. */
 public final class OpenApiDocument {
@@ -11,9 +10,7 @@ public final class OpenApiDocument {
     private final byte[] content;
 
     public OpenApiDocument() throws IOException {
-        try (InputStream in = Objects.requireNonNull(OpenApiDocument.class.getResourceAsStream("openapi.yaml"))) {
-            content = in.readAllBytes();
-        }
+        content = Resources.toByteArray(Resources.getResource(OpenApiDocument.class, "openapi.yaml"));
     }
 
     public void register(RoutesConfig routes) {

@@ -1,6 +1,8 @@
 package io.rollcall.server.admin.live;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.access.https.limits.FairPool.Permit;
 import io.rollcall.server.access.https.limits.LimitExceededException;
@@ -10,8 +12,6 @@ import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.Freshness;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,7 +118,7 @@ public final class ChangeBroadcaster implements AutoCloseable {
         long now = ticker.read();
         boolean isAgeRefreshDue =
                 now - lastAgeRefresh >= timings.ageRefreshInterval().toNanos();
-        Set<String> names = drainChanged();
+        Set<String> names = Sets.newHashSet(Iterables.consumingIterable(changed));
         if (isAgeRefreshDue) {
             lastAgeRefresh = now;
         }
@@ -146,20 +146,6 @@ public final class ChangeBroadcaster implements AutoCloseable {
         groups.values()
                 .forEach(group ->
                         group.notifyStreams(isAgeRefreshDue, !freshness.age().isZero(), now));
-    }
-
-    /**
-     * Removes and returns the names of the changed namespaces. The caller reads the state of those namespaces only
-     * afterward, so a concurrent change is never missed. Either the caller's read sees the change, or the change adds
-     * the namespace's name to the set again for the next tick.
-     */
-    private Set<String> drainChanged() {
-        Set<String> names = new HashSet<>();
-        for (Iterator<String> iterator = changed.iterator(); iterator.hasNext(); ) {
-            names.add(iterator.next());
-            iterator.remove();
-        }
-        return names;
     }
 
     @Override

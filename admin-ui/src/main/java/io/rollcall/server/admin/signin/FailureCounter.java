@@ -3,6 +3,7 @@ package io.rollcall.server.admin.signin;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -71,8 +72,7 @@ final class FailureCounter {
         if (count < freeAttempts) {
             return Duration.ZERO;
         }
-        Duration doubled = Duration.ofSeconds(1L << Math.min(count - freeAttempts + 1, 20));
-        return doubled.compareTo(MAX_DELAY) < 0 ? doubled : MAX_DELAY;
+        return Comparators.min(Duration.ofSeconds(1L << Math.min(count - freeAttempts + 1, 20)), MAX_DELAY);
     }
 
     /** Rounds a delay up to whole seconds, for a {@code Retry-After} header. */

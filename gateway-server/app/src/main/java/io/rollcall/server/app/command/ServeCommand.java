@@ -1,5 +1,6 @@
 package io.rollcall.server.app.command;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.api.health.StartupChecks;
 import io.rollcall.server.app.Gateway;
 import io.rollcall.server.base.config.ConfigSource;
@@ -10,6 +11,7 @@ import io.rollcall.server.base.logging.LogLevel;
 import io.rollcall.server.base.reload.HangUpSignal;
 import io.rollcall.server.base.threads.Lifecycle;
 import io.rollcall.server.base.threads.OutOfMemory;
+import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.text.Durations;
 import java.io.IOException;
@@ -150,18 +152,11 @@ final class ServeCommand extends Subcommand {
     }
 
     private static void haltAfter(Duration limit) {
-        Thread watchdog = new Thread(
-                () -> {
-                    try {
-                        Thread.sleep(limit.toMillis());
-                    } catch (InterruptedException e) {
-                        return; // unreachable in practice, because no code interrupts this thread
-                    }
-                    log.error("the gateway did not shut down within {}; halting the process", Durations.format(limit));
-                    Runtime.getRuntime().halt(ExitCode.FAILED);
-                },
-                "shutdown-limit");
-        watchdog.setDaemon(true);
-        watchdog.start();
+        Runnable halt = () -> {
+            Uninterruptibles.sleepUninterruptibly(limit);
+            log.error("the gateway did not shut down within {}; halting the process", Durations.format(limit));
+            Runtime.getRuntime().halt(ExitCode.FAILED);
+        };
+        SharedExecutors.daemon("shutdown-limit").newThread(halt).start();
     }
 }

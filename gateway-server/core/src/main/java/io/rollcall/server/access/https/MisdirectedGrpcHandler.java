@@ -1,7 +1,6 @@
 package io.rollcall.server.access.https;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import com.google.common.net.PercentEscaper;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
@@ -24,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class MisdirectedGrpcHandler extends Handler.Wrapper {
     private static final Pattern GRPC = Pattern.compile("application/grpc(?:[+;].*)?", Pattern.CASE_INSENSITIVE);
     private static final String UNIMPLEMENTED = "12";
+    /** Keeps all printable ASCII characters except the percent sign. */
+    private static final PercentEscaper ESCAPER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
 
     private final Supplier<String> nodeAddress;
 
@@ -61,14 +62,6 @@ public final class MisdirectedGrpcHandler extends Handler.Wrapper {
      * characters other than the percent sign are left unchanged.
      */
     static String percentEncode(String message) {
-        StringBuilder encoded = new StringBuilder();
-        for (byte octet : message.getBytes(StandardCharsets.UTF_8)) {
-            if (octet >= ' ' && octet <= '~' && octet != '%') {
-                encoded.append((char) octet);
-            } else {
-                encoded.append(String.format(Locale.ROOT, "%%%02X", octet & 0xFF));
-            }
-        }
-        return encoded.toString();
+        return ESCAPER.escape(message);
     }
 }

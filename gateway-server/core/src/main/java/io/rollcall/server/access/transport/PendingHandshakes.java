@@ -1,13 +1,14 @@
 package io.rollcall.server.access.transport;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.rollcall.net.Network;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The unauthenticated sockets of one port, grouped by the clients' networks. When the port is at its connection limit,
@@ -17,12 +18,12 @@ final class PendingHandshakes {
     private final Map<PendingHandshake, Network> clients = new HashMap<>();
 
     /** The handshakes of each network, oldest first. No set is empty. */
-    private final Map<Network, Set<PendingHandshake>> byClient = new HashMap<>();
+    private final SetMultimap<Network, PendingHandshake> byClient = LinkedHashMultimap.create();
 
     synchronized void add(PendingHandshake handshake) {
         Network client = handshake.client();
         clients.put(handshake, client);
-        byClient.computeIfAbsent(client, network -> new LinkedHashSet<>()).add(handshake);
+        byClient.put(client, handshake);
     }
 
     /** Moves a handshake to its client's network, which changes when a PROXY header is read. */
@@ -36,13 +37,7 @@ final class PendingHandshakes {
 
     /** Removes a handshake if it is present. */
     synchronized void remove(PendingHandshake handshake) {
-        Network client = clients.remove(handshake);
-        if (client != null) {
-            byClient.computeIfPresent(client, (network, handshakes) -> {
-                handshakes.remove(handshake);
-                return handshakes.isEmpty() ? null : handshakes;
-            });
-        }
+        byClient.remove(clients.remove(handshake), handshake);
     }
 
     /**
@@ -50,9 +45,9 @@ final class PendingHandshakes {
      * left with fewer handshakes than the new client's.
      */
     synchronized Optional<PendingHandshake> evictFor(Network newClient) {
-        int withNew = byClient.getOrDefault(newClient, Set.of()).size() + 1;
-        Optional<PendingHandshake> evicted = byClient.values().stream()
-                .max(Comparator.comparingInt(Set::size))
+        int withNew = byClient.get(newClient).size() + 1;
+        Optional<PendingHandshake> evicted = byClient.asMap().values().stream()
+                .max(Comparator.comparingInt(Collection::size))
                 .filter(largest -> largest.size() > withNew)
                 .map(largest -> largest.iterator().next());
         evicted.ifPresent(this::remove);

@@ -10,6 +10,7 @@ import io.rollcall.server.base.alarm.OpenFilesAlarm;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Replaces logged "Too many open files" stack traces with a single alarm. Without this filter, Netty and the web server
@@ -44,20 +45,10 @@ public final class OpenFilesLogFilter extends TurboFilter implements AutoCloseab
         if (!level.isGreaterOrEqual(Level.WARN)) {
             return FilterReply.NEUTRAL;
         }
-        Throwable logged = thrown == null ? trailingThrowable(arguments) : thrown;
+        Throwable logged = thrown == null ? MessageFormatter.getThrowableCandidate(arguments) : thrown;
         return logged != null && OpenFilesAlarm.raiseIfReportedBy(alarms, logged)
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;
-    }
-
-    /**
-     * Returns the last argument of a log message if that argument is a throwable. SLF4J treats such an argument as the
-     * logged exception.
-     */
-    private static @Nullable Throwable trailingThrowable(Object @Nullable [] arguments) {
-        return arguments != null && arguments.length > 0 && arguments[arguments.length - 1] instanceof Throwable last
-                ? last
-                : null;
     }
 
     @Override

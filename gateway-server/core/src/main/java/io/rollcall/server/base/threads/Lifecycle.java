@@ -1,5 +1,6 @@
 package io.rollcall.server.base.threads;
 
+import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -51,20 +52,10 @@ public final class Lifecycle implements AutoCloseable {
                 }
             }
         }
-        rethrow(first);
-    }
-
-    private static void rethrow(@Nullable Throwable thrown) throws IOException {
-        if (thrown instanceof RuntimeException unchecked) {
-            throw unchecked;
-        }
-        if (thrown instanceof Error error) {
-            throw error;
-        }
-        if (thrown != null) {
-            throw thrown instanceof IOException io
-                    ? io
-                    : new IOException("failed to close a resource: " + thrown, thrown);
+        if (first != null) {
+            Throwables.throwIfUnchecked(first);
+            Throwables.throwIfInstanceOf(first, IOException.class);
+            throw new IOException("failed to close a resource: " + first, first);
         }
     }
 

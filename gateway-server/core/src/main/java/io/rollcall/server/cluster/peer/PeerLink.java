@@ -3,6 +3,8 @@ package io.rollcall.server.cluster.peer;
 import static java.util.Objects.requireNonNull;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -69,32 +71,24 @@ public final class PeerLink implements AutoCloseable {
      */
     CompletableFuture<ActionOutcome> act(AdministratorAction action, ClientInterceptor interceptor) {
         CompletableFuture<ActionOutcome> result = new CompletableFuture<>();
-        PeerConsoleServiceGrpc.newStub(channel).withInterceptors(interceptor).act(action, new StreamObserver<>() {
-            private @Nullable ActionOutcome received;
-
+        FutureCallback<ActionOutcome> callback = new FutureCallback<>() {
             @Override
-            public void onNext(ActionOutcome outcome) {
-                received = outcome;
+            public void onSuccess(@Nullable ActionOutcome outcome) {
+                result.complete(outcome);
             }
 
             @Override
-            public void onError(Throwable failure) {
+            public void onFailure(Throwable failure) {
                 Metadata trailers = Status.trailersFromThrowable(failure);
                 result.completeExceptionally(refusal(
                                 Status.fromThrowable(failure), trailers == null ? new Metadata() : trailers)
                         .<Throwable>map(refused -> refused)
                         .orElseGet(() -> new TimeoutException("the gateway that owns the namespace did not respond")));
             }
-
-            @Override
-            public void onCompleted() {
-                if (received == null) {
-                    onError(Status.INTERNAL.asException());
-                } else {
-                    result.complete(received);
-                }
-            }
-        });
+        };
+        // The future completes only when the call closes, so the interceptor has seen the trailers by then.
+        var stub = PeerConsoleServiceGrpc.newFutureStub(channel).withInterceptors(interceptor);
+        Futures.addCallback(stub.act(action), callback, Runnable::run);
         return result;
     }
 

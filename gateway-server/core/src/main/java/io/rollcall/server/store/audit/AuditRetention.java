@@ -1,5 +1,6 @@
 package io.rollcall.server.store.audit;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -88,7 +88,7 @@ final class AuditRetention {
 
     void enforce() throws IOException {
         Duration expiryPeriod =
-                Collections.min(List.of(MAX_EXPIRY_PERIOD, settings.retention().dividedBy(10)));
+                Comparators.min(MAX_EXPIRY_PERIOD, settings.retention().dividedBy(10));
         if (hasElapsed(expiryPeriod, expiredAt)) {
             deleteExpired();
             expiredAt = clock.instant();
