@@ -169,9 +169,7 @@ public final class FileExpiry implements Reloadable {
                 describe(files, now),
                 "connections fail once their certificate or CA has expired, and an expired CRL may lack revocations",
                 "renew these files, or repair the job that renews them"));
-        warned.stream()
-                .filter(namespace -> !due.containsKey(namespace))
-                .forEach(namespace -> alarms.clear(new Subject(AlarmType.EXPIRES_SOON, namespace)));
+        alarms.retain(AlarmType.EXPIRES_SOON, subject -> due.containsKey(subject.namespace()));
         warned = due.keySet();
     }
 

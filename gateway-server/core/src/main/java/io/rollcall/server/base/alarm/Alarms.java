@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -108,5 +109,12 @@ public final class Alarms {
         } else {
             clear(Alarm.Subject.of(type));
         }
+    }
+
+    /** Clears the alarms of a type, except those that still apply. */
+    public void retain(Alarm.AlarmType type, Predicate<Alarm.Subject> applies) {
+        current.keySet().stream()
+                .filter(subject -> subject.type() == type && !applies.test(subject))
+                .forEach(this::clear);
     }
 }

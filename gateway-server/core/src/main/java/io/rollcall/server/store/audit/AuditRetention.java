@@ -59,7 +59,6 @@ final class AuditRetention {
     private Instant expiredAt = Instant.EPOCH;
     private Instant measuredAt = Instant.EPOCH;
     private double overhead = 1;
-    private Set<Subject> raised = Set.of();
 
     /** The last record's id when the log was far below its limit. Until that changes, no chain needs to be read. */
     private long settledId = -1;
@@ -258,7 +257,6 @@ final class AuditRetention {
                                 + " events; to keep the old records, save them with rollcall-gateway audit export");
             }
         }
-        raised.stream().filter(subject -> !current.contains(subject)).forEach(alarms::clear);
-        raised = current;
+        alarms.retain(AlarmType.AUDIT_SHARE, current::contains);
     }
 }

@@ -1,6 +1,9 @@
 package io.rollcall.server.tenant.deletion;
 
 import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.Reloadable;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -27,7 +31,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     private final NameUses nameUses;
     private final NamespaceDeleter deleter;
     private final DeletionWorker worker;
-    private final DamageAlarms damage;
+    private final Registry registry;
+    private final Alarms alarms;
     private final List<NamespaceRecords> kinds;
 
     /**
@@ -53,7 +58,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                         blocklist.namespaces(), namespaces.all().stream().map(NamespaceRecord::name)));
         deleter = new NamespaceDeleter(deletions, namespaces, nameUses, records, base.clock());
         worker = new DeletionWorker(deletions, registry, enrollment, cluster, base.clock());
-        damage = new DamageAlarms(registry, base.alarms());
+        this.registry = registry;
+        alarms = base.alarms();
         kinds = List.of(
                 blocklist::removeAll, (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
 
@@ -69,8 +75,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     public void start(NamespaceRecords roles, SharedExecutors threads) {
         // The roles are removed first, so that the namespace's administrators cannot add another block.
         worker.start(Stream.concat(Stream.of(roles), kinds.stream()).toList());
-        damage.check();
-        threads.repeat(damage::check, DAMAGE_CHECK_INTERVAL);
+        reportDamage();
+        threads.repeat(this::reportDamage, DAMAGE_CHECK_INTERVAL);
     }
 
     public NamespaceDeleter deleter() {
@@ -90,5 +96,20 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     @Override
     public void close() {
         worker.close();
+    }
+
+    /** Keeps an alarm active for each namespace whose stored data is damaged. */
+    private void reportDamage() {
+        Map<NamespaceName, String> damaged = registry.damaged();
+        damaged.forEach((name, problem) -> alarms.raise(
+                Subject.of(AlarmType.NAMESPACE_DAMAGED, name),
+                "the namespace's stored data is damaged (" + problem + ")",
+                "the namespace is not served, and backups fail or include the damage; other namespaces are not affected",
+                "check the disk, and restore a backup into a new, empty store with 'rollcall-gateway restore'."
+                        + " To discard the data instead, stop the namespace's nodes and run"
+                        + " 'rollcall namespace delete " + name + "'"));
+        alarms.retain(
+                AlarmType.NAMESPACE_DAMAGED,
+                subject -> damaged.containsKey(subject.namespace().orElseThrow()));
     }
 }
