@@ -31,7 +31,7 @@ record IssuerFiles(OutputDirectory output, Clock clock) {
     }
 
     CertificateAuthority loadCa(String name) {
-        return CertificateAuthority.of(files(name).load(), clock);
+        return new CertificateAuthority(files(name).load(), clock);
     }
 
     /**
@@ -46,7 +46,7 @@ record IssuerFiles(OutputDirectory output, Clock clock) {
         if (existing != null && CredentialFiles.matches(existing)) {
             if (CredentialFiles.isValidBeyondRenewalMargin(
                     existing.certificate().getNotAfter().toInstant(), clock)) {
-                return CertificateAuthority.of(existing, clock);
+                return new CertificateAuthority(existing, clock);
             }
             spec = spec.keys(new KeyPair(existing.certificate().getPublicKey(), existing.key()));
         }

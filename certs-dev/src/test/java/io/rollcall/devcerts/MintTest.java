@@ -246,8 +246,9 @@ class MintTest {
         // anchor. Create a separate root CA as the anchor, and make the CA under test an intermediate below that root.
         CertificateAuthority top =
                 CertificateAuthority.selfSigned(DevCerts.authoritySpec("top").asAuthority(5), clock);
-        CertificateAuthority upper = CertificateAuthority.of(top.certificate(ca), clock);
-        CertificateAuthority lower = CertificateAuthority.of(upper.certificate(DevCerts.authoritySpec("lower")), clock);
+        CertificateAuthority upper = new CertificateAuthority(top.certificate(ca), clock);
+        CertificateAuthority lower =
+                new CertificateAuthority(upper.certificate(DevCerts.authoritySpec("lower")), clock);
         X509Certificate leaf = lower.certificate(alpha.nodeSpec(7)).certificate();
         try {
             Verifiers.path(top.authority(), clock.instant(), leaf, lower.authority(), upper.authority());

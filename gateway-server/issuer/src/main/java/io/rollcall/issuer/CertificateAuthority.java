@@ -22,14 +22,9 @@ public final class CertificateAuthority {
     private final Credential authority;
     private final Clock clock;
 
-    private CertificateAuthority(Credential authority, Clock clock) {
+    public CertificateAuthority(Credential authority, Clock clock) {
         this.authority = authority;
         this.clock = clock;
-    }
-
-    /** Returns an issuer for an existing CA, such as an intermediate CA, given its certificate and private key. */
-    public static CertificateAuthority of(Credential authority, Clock clock) {
-        return new CertificateAuthority(authority, clock);
     }
 
     /** Creates a self-signed CA. The spec usually comes from {@link CertificateSpec#authority}. */

@@ -182,14 +182,14 @@ public final class HostileCertificates {
         CertificateSpec authority = DevCerts.authoritySpec("alpha");
         CertificateAuthority sameNameCa = CertificateAuthority.selfSigned(authority, clock);
         CertificateAuthority betaIntermediate =
-                CertificateAuthority.of(beta.issuer().certificate(DevCerts.authoritySpec("middle")), clock);
+                new CertificateAuthority(beta.issuer().certificate(DevCerts.authoritySpec("middle")), clock);
         Credential nodeCredential = alpha.issuer().certificate(validSpec);
-        CertificateAuthority nodeAsIssuer = CertificateAuthority.of(nodeCredential, clock);
+        CertificateAuthority nodeAsIssuer = new CertificateAuthority(nodeCredential, clock);
         X509Certificate alphaCa = alpha.issuer().authority();
         X509Certificate betaCa = beta.issuer().authority();
         X509Certificate unrelated = sameNameCa.authority();
         CertificateAuthority tooDeep =
-                CertificateAuthority.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), clock);
+                new CertificateAuthority(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), clock);
         X509Certificate oversized =
                 sameNameCa.certificate(withManyNames(validSpec)).certificate();
         return Stream.of(

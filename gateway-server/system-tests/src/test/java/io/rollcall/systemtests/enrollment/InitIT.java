@@ -216,7 +216,7 @@ class InitIT {
             String namespace = running.newNamespace();
             new EnrollmentClient(namespace).enroll(running.gateway(), running.token(namespace, 1));
         }
-        CertificateAuthority publicCa = CertificateAuthority.of(replaceCa(), Clock.systemUTC());
+        CertificateAuthority publicCa = new CertificateAuthority(replaceCa(), Clock.systemUTC());
         Credential server = publicCa.certificate(CertificateSpec.server("CN=public"));
         Path file = Files.writeString(dir.resolve("a/public.pem"), server.certificatePem() + server.keyPem());
         builder.options("--tls-certificate=" + file, "--tls-key-file=" + file);

@@ -125,7 +125,7 @@ class HandshakeFailuresIT {
                 CertificateSpec.client("CN=x", alpha.name().node(3).replace("alpha", "gamma"));
         CertificateAuthority untrustedCa = TenantFiles.newAuthority();
         CertificateAuthority intermediate =
-                CertificateAuthority.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), Clock.systemUTC());
+                new CertificateAuthority(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), Clock.systemUTC());
         return Stream.of(
                 leafOnly("expired", alpha.issuer().certificate(expired), CERTIFICATE_EXPIRED, "CERTIFICATE_EXPIRED"),
                 leafOnly(

@@ -62,7 +62,7 @@ class RealWorldPemIT {
         TenantFiles tenantFiles = new TenantFiles(dir);
         CertificateAuthority root = CertificateAuthority.selfSigned(
                 DevCerts.authoritySpec("x").subject("CN=root").asAuthority(1), clock);
-        CertificateAuthority intermediate = CertificateAuthority.of(
+        CertificateAuthority intermediate = new CertificateAuthority(
                 root.certificate(DevCerts.authoritySpec("x").subject("CN=middle")), clock);
         KeyPair serverKeys = RsaKeys.generate(2048);
         Credential server =

@@ -34,7 +34,7 @@ public final class GatewayCa {
     private final Clock clock;
 
     private GatewayCa(Credential credential, Clock clock) {
-        this.issuer = CertificateAuthority.of(credential, clock);
+        this.issuer = new CertificateAuthority(credential, clock);
         this.clock = clock;
     }
 

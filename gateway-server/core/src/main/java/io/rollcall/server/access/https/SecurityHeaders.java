@@ -1,7 +1,6 @@
 package io.rollcall.server.access.https;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +26,7 @@ public final class SecurityHeaders {
     private SecurityHeaders() {}
 
     public static void register(RoutesConfig routes) {
-        routes.before(SecurityHeaders::set);
-    }
-
-    private static void set(Context ctx) {
-        forEach(ctx.req().getServerName(), ctx::header);
+        routes.before(ctx -> forEach(ctx.req().getServerName(), ctx::header));
     }
 
     /**

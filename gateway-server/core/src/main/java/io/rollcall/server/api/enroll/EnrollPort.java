@@ -49,7 +49,8 @@ public final class EnrollPort implements AutoCloseable {
                             request -> Requester.ANONYMOUS,
                             ClientLimits.defaults(),
                             Ticker.systemTicker());
-            new EnrollmentRoutes(enrollment.issuing().orElseThrow()).register(javalin.routes);
+            Enrollment.Issuing issuing = enrollment.issuing().orElseThrow();
+            new EnrollmentRoutes(issuing.enroller(), issuing.endpoint()).register(javalin.routes);
         });
         listening = Optional.of(new Listening(server, tls));
     }

@@ -10,7 +10,6 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.access.https.SecurityHeaders;
 import io.rollcall.server.tenant.enroll.Enroller;
-import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.enroll.IssuedCredentials;
@@ -21,16 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the two routes that are specified in {@code docs/reference/protocol.md#enrollment}. */
-final class EnrollmentRoutes {
+record EnrollmentRoutes(Enroller enroller, PublicEndpoint endpoint) {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentRoutes.class);
-
-    private final Enroller enroller;
-    private final PublicEndpoint endpoint;
-
-    EnrollmentRoutes(Enrollment.Issuing issuing) {
-        this.enroller = issuing.enroller();
-        this.endpoint = issuing.endpoint();
-    }
 
     void register(RoutesConfig routes) {
         SecurityHeaders.register(routes);

@@ -27,11 +27,7 @@ public final class StartupChecks {
     public static List<String> applyLimits(GatewayConfig config, boolean isHangUpIgnored) {
         JvmMemory memory = JvmMemory.current();
         DirectMemory.limit(GatewayBudget.directMemoryFor(memory.heap()));
-        return warnings(config, isHangUpIgnored, OpenFiles.limit(), memory, PlatformDependent.maxDirectMemory());
-    }
-
-    private static List<String> warnings(
-            GatewayConfig config, boolean isHangUpIgnored, long maxOpenFiles, JvmMemory memory, long direct) {
+        long maxOpenFiles = OpenFiles.limit();
         List<String> warnings = new ArrayList<>();
         if (isHangUpIgnored) {
             warnings.add("this process ignores SIGHUP, probably because it was started with nohup. SIGHUP therefore"
@@ -50,7 +46,7 @@ public final class StartupChecks {
             warnings.add("the heap of " + (memory.heap() >> 20) + " MiB leaves too little of " + (memory.total() >> 20)
                     + " MiB for network buffers and TLS, so the kernel may kill the gateway; lower -Xmx to two thirds");
         }
-        if (direct < GatewayBudget.directMemoryFor(memory.heap())) {
+        if (PlatformDependent.maxDirectMemory() < GatewayBudget.directMemoryFor(memory.heap())) {
             warnings.add("one tenant's unread replies can fill the direct memory; remove -XX:MaxDirectMemorySize");
         }
         config.secretFiles().forEach(file -> OwnerOnly.permissionWarning(file).ifPresent(warnings::add));

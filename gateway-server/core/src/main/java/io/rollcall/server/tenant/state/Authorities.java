@@ -78,7 +78,7 @@ public final class Authorities {
         String[] keys = decrypted.split(SEPARATOR, 2);
         try {
             Credential ca = new Credential(PemText.key(keys[0]), PemText.certificate(authority.certificate()));
-            return new SigningKeys(CertificateAuthority.of(ca, clock), new TokenSigner(PemText.key(keys[1])));
+            return new SigningKeys(new CertificateAuthority(ca, clock), new TokenSigner(PemText.key(keys[1])));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a stored CA cannot be parsed", e);
         }

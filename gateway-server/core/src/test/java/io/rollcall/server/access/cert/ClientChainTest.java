@@ -81,7 +81,7 @@ class ClientChainTest {
         root = CertificateAuthority.selfSigned(ca("root").asAuthority(1), CLOCK);
         oldRoot = CertificateAuthority.selfSigned(ca("old root").asAuthority(1), CLOCK);
         KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
-        intermediate = CertificateAuthority.of(root.certificate(ca("middle").keys(keys)), CLOCK);
+        intermediate = new CertificateAuthority(root.certificate(ca("middle").keys(keys)), CLOCK);
         crossSignedIntermediate = oldRoot.certificate(ca("middle").keys(keys)).certificate();
         leaf = intermediate.certificate(alpha.nodeSpec(1)).certificate();
     }
@@ -91,7 +91,7 @@ class ClientChainTest {
     }
 
     private static CertificateAuthority intermediateCa(CertificateAuthority issuer, CertificateSpec spec) {
-        return CertificateAuthority.of(issuer.certificate(spec), CLOCK);
+        return new CertificateAuthority(issuer.certificate(spec), CLOCK);
     }
 
     private ClientTrustManager trusting(CertificateAuthority... authorities) throws Exception {
@@ -311,7 +311,7 @@ class ClientChainTest {
                 root.certificate(change.apply(alpha.nodeSpec(1))).certificate());
 
         Credential oversizedCa = root.certificate(change.apply(ca("middle").withoutKeyIdentifiers()));
-        assertThatThrownBy(() -> load(CertificateAuthority.of(oversizedCa, CLOCK)))
+        assertThatThrownBy(() -> load(new CertificateAuthority(oversizedCa, CLOCK)))
                 .hasMessageContaining(message);
         assertThat(signatures(load(root), List.of(leaf, oversizedCa.certificate())))
                 .isZero();

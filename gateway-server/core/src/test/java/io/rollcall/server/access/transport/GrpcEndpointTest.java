@@ -163,7 +163,7 @@ class GrpcEndpointTest {
         CertificateSpec server = CertificateSpec.server("CN=gateway");
         CertificateAuthority root = CertificateAuthority.selfSigned(
                 DevCerts.authoritySpec("x").subject("CN=root").asAuthority(1).signedBy("SHA1withECDSA"), clock);
-        CertificateAuthority weak = CertificateAuthority.of(
+        CertificateAuthority weak = new CertificateAuthority(
                 root.certificate(DevCerts.authoritySpec("x").subject("CN=weak").signedBy("SHA1withECDSA")), clock);
         Path shortKey = writePemFiles("short", root.certificate(server.keys(RsaKeys.generate(1024))));
         assertRefused(

@@ -233,7 +233,7 @@ class ClientTrustManagerTest {
     void aChain_mayIncludeAnIntermediateAndTheRoot() throws Exception {
         CertificateAuthority root = CertificateAuthority.selfSigned(CA.asAuthority(1), clock);
         CertificateAuthority intermediate =
-                CertificateAuthority.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
+                new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = intermediate.certificate(alpha.nodeSpec(1)).certificate();
         ClientTrustManager rootTrust = load(true, bundle(root.credential()));
 
@@ -270,7 +270,7 @@ class ClientTrustManagerTest {
     @Test
     void aLeafCertificate_cannotIssueCertificates() {
         Credential nodeCredential = alpha.issuer().certificate(alpha.nodeSpec(1));
-        X509Certificate forged = CertificateAuthority.of(nodeCredential, clock)
+        X509Certificate forged = new CertificateAuthority(nodeCredential, clock)
                 .certificate(alpha.nodeSpec(2))
                 .certificate();
 

@@ -161,7 +161,7 @@ class TrustPolicyTest {
         CertificateAuthority root =
                 CertificateAuthority.selfSigned(DevCerts.authoritySpec("root").asAuthority(1), clock);
         CertificateAuthority intermediate =
-                CertificateAuthority.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
+                new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = intermediate
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
@@ -267,7 +267,7 @@ class TrustPolicyTest {
     @Test
     void i3_aCrlDatedInTheFuture_isRejected() throws Exception {
         TestClock ahead = new TestClock(NOW.plusSeconds(60));
-        writeCrls(CertificateAuthority.of(first.credential(), ahead).revocationList());
+        writeCrls(new CertificateAuthority(first.credential(), ahead).revocationList());
         assertLoadFails("is dated in the future");
     }
 
@@ -304,7 +304,7 @@ class TrustPolicyTest {
         writeCrls(first.numberedRevocationList(7, issuedByFirst));
         load();
         TestClock before = new TestClock(clock.instant().minusSeconds(60));
-        writeCrls(CertificateAuthority.of(first.credential(), before).revocationList());
+        writeCrls(new CertificateAuthority(first.credential(), before).revocationList());
         assertLoadFails("is older (issued ");
     }
 
@@ -417,7 +417,7 @@ class TrustPolicyTest {
         CertificateAuthority root =
                 CertificateAuthority.selfSigned(DevCerts.authoritySpec("root").asAuthority(1), clock);
         CertificateAuthority intermediate =
-                CertificateAuthority.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
+                new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = intermediate
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
@@ -434,9 +434,9 @@ class TrustPolicyTest {
     void i2_theCrlOfARemovedIntermediateCa_staysInEffect_ifItsSuccessorHasTheSameName() throws Exception {
         CertificateAuthority root =
                 CertificateAuthority.selfSigned(DevCerts.authoritySpec("root").asAuthority(1), clock);
-        CertificateAuthority old = CertificateAuthority.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
+        CertificateAuthority old = new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock);
         CertificateAuthority rekeyed =
-                CertificateAuthority.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
+                new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = old.certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
         X509Certificate[] chain = {node, old.authority()};

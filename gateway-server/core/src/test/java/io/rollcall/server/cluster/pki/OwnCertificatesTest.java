@@ -84,7 +84,7 @@ class OwnCertificatesTest {
 
     private Credential issueExternal(Credential authority) throws IOException {
         Credential server =
-                CertificateAuthority.of(authority, clock).certificate(CertificateSpec.server("CN=external"));
+                new CertificateAuthority(authority, clock).certificate(CertificateSpec.server("CN=external"));
         Files.writeString(dir.resolve("cert.pem"), server.certificatePem() + authority.certificatePem());
         Files.writeString(dir.resolve("key.pem"), server.keyPem());
         return server;
