@@ -7,6 +7,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * A certificate authority (CA). Unless the {@link CertificateSpec} sets a validity period, an issued certificate is
@@ -30,9 +33,8 @@ public final class CertificateAuthority {
     /** Creates a self-signed CA. The spec usually comes from {@link CertificateSpec#authority}. */
     public static CertificateAuthority selfSigned(CertificateSpec spec, Clock clock) {
         KeyPair keys = spec.keys == null ? Keys.generate() : spec.keys;
-        Validity validity = Validity.of(spec, clock, Instant.MAX);
         X509Certificate certificate =
-                X509Builder.selfSigned(spec, keys).sign(spec, keys.getPublic(), validity.notBefore, validity.notAfter);
+                sign(X509Builder.selfSigned(spec, keys), spec, keys.getPublic(), now(clock), Instant.MAX);
         return new CertificateAuthority(new Credential(keys.getPrivate(), certificate), clock);
     }
 
@@ -49,8 +51,16 @@ public final class CertificateAuthority {
 
     /** Issues a certificate for a public key whose private key stays with its holder. */
     public X509Certificate certify(CertificateSpec spec, PublicKey key) {
-        Validity validity = Validity.of(spec, clock, authority().getNotAfter().toInstant());
-        return X509Builder.of(authority).sign(spec, key, validity.notBefore, validity.notAfter);
+        Instant maxExpiry = authority().getNotAfter().toInstant();
+        return sign(X509Builder.of(authority), spec, key, now(clock), maxExpiry);
+    }
+
+    /** @param maxExpiry limits the default lifetime, but not a validity that the specification sets */
+    private static X509Certificate sign(
+            X509Builder issuer, CertificateSpec spec, PublicKey key, Instant now, Instant maxExpiry) {
+        Instant defaultExpiry = Collections.min(List.of(now.plus(LIFETIME), maxExpiry));
+        Instant notBefore = Objects.requireNonNullElse(spec.notBefore, now.minus(BACKDATE));
+        return issuer.sign(spec, key, notBefore, Objects.requireNonNullElse(spec.notAfter, defaultExpiry));
     }
 
     /**
@@ -79,17 +89,5 @@ public final class CertificateAuthority {
     /** Returns the current time truncated to seconds, which is the precision of certificates and tokens. */
     private static Instant now(Clock clock) {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS);
-    }
-
-    private record Validity(Instant notBefore, Instant notAfter) {
-        static Validity of(CertificateSpec spec, Clock clock, Instant maxExpiry) {
-            Instant now = now(clock);
-            Instant defaultExpiry = now.plus(LIFETIME);
-            return new Validity(
-                    spec.notBefore == null ? now.minus(BACKDATE) : spec.notBefore,
-                    spec.notAfter != null
-                            ? spec.notAfter
-                            : defaultExpiry.isBefore(maxExpiry) ? defaultExpiry : maxExpiry);
-        }
     }
 }

@@ -158,10 +158,10 @@ public final class CertificateSpec {
      * See {@link CertificateAuthority} for the default period.
      */
     public CertificateSpec validity(Instant notBefore, Instant notAfter) {
-        CertificateSpec copy = copy();
-        copy.notBefore = notBefore;
-        copy.notAfter = notAfter;
-        return copy;
+        return with(copy -> {
+            copy.notBefore = notBefore;
+            copy.notAfter = notAfter;
+        });
     }
 
     /** Sets the key pair. By default, a new P-256 key pair is generated. */
@@ -193,25 +193,18 @@ public final class CertificateSpec {
 
     /** Adds a non-critical extension with the given DER-encoded value. */
     public CertificateSpec extension(String oid, byte[] value) {
-        CertificateSpec copy = copy();
         Extension added = new Extension(new ASN1ObjectIdentifier(oid), false, value);
-        copy.extensions = Stream.concat(extensions.stream(), Stream.of(added)).toList();
-        return copy;
+        return with(copy -> copy.extensions =
+                Stream.concat(extensions.stream(), Stream.of(added)).toList());
     }
 
     private CertificateSpec name(GeneralName name) {
-        CertificateSpec copy = copy();
-        copy.names = Stream.concat(names.stream(), Stream.of(name)).toList();
-        return copy;
+        return with(copy ->
+                copy.names = Stream.concat(names.stream(), Stream.of(name)).toList());
     }
 
     private CertificateSpec with(Consumer<CertificateSpec> change) {
-        CertificateSpec copy = copy();
-        change.accept(copy);
-        return copy;
-    }
 
-    private CertificateSpec copy() {
         CertificateSpec copy = new CertificateSpec(subject);
         copy.names = names;
         copy.pathLength = pathLength;
@@ -224,6 +217,7 @@ public final class CertificateSpec {
         copy.permittedUris = permittedUris;
         copy.hasKeyIdentifiers = hasKeyIdentifiers;
         copy.extensions = extensions;
+        change.accept(copy);
         return copy;
     }
 }
