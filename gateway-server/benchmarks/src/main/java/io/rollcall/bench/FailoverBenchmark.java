@@ -54,8 +54,7 @@ record FailoverBenchmark(Build build, Path certs, Path scratch) {
         try (Closer closer = Closer.create()) {
             int port = closer.register(Etcd.start(certs, Files.createTempDirectory(scratch, "etcd")))
                     .port();
-            Path filled = Files.createTempDirectory(scratch, "takeovers");
-            PrefilledStore.create(filled, NAMESPACES, NODES / NAMESPACES.size());
+            Path filled = PrefilledStore.create(scratch, NAMESPACES, NODES / NAMESPACES.size());
             String settings = Files.readString(certs.resolve("gateway.yaml")).replaceFirst("(?ms)^namespaces:.*", "");
             importNamespaces(filled, settings);
             PrefilledStore.copyToEtcd(filled, Etcd.address(certs, port));

@@ -1,10 +1,9 @@
 package io.rollcall.bench;
 
 import com.google.common.io.Closer;
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.rollcall.bench.Comparison.Samples;
+import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.tls.ServerTrust;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -81,19 +80,17 @@ record FloodBenchmark(Testbed testbed) {
         }
     }
 
-    private Gateway start(Build build, Flood flood, Closer closer) throws IOException, InterruptedException {
-        Path dataDir = Files.createTempDirectory(testbed.scratch(), "floods");
-        if (flood.sendsRequests()) {
-            PrefilledStore.create(dataDir, NODES);
-        }
+    private Gateway start(Build build, Flood flood, Closer closer) throws Exception {
+        Path dataDir = flood.sendsRequests()
+                ? testbed.createStore(NODES)
+                : Files.createTempDirectory(testbed.scratch(), "floods");
         // The prefilled nodes send no heartbeats, and must not expire.
         List<String> timeouts = flood.sendsRequests() ? Nodes.LONG_TIMEOUTS : TIMEOUTS;
         ServerProcess gateway = closer.register(ServerProcess.gateway(build, testbed.certs(), dataDir, timeouts));
-        JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
-                .sslProvider(SslProvider.JDK)
-                .trustManager(testbed.certs().resolve("gateway/ca.pem").toFile())
-                .build();
-        HttpClient browser = HttpClient.newBuilder().sslContext(tls.context()).build();
+        ServerTrust trust =
+                PemFile.serverTrust("the gateway's CA", testbed.certs().resolve("gateway/ca.pem"));
+        HttpClient browser =
+                HttpClient.newBuilder().sslContext(trust.sslContext()).build();
         Bystander node = closer.register(new Bystander(testbed.certs(), gateway.port()));
         // The first requests load classes, which must not count as delay or as growth of the heap.
         node.register();

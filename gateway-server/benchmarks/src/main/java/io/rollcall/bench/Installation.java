@@ -29,7 +29,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
@@ -81,13 +80,7 @@ final class Installation {
 
     /** Starts from a copy of the stopped gateway's data, so that no session of one round remains in the next. */
     ServerProcess startFromCopy() throws IOException {
-        Path copy = Files.createTempDirectory(dir, "data");
-        try (Stream<Path> files = Files.list(dir.resolve("data"))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(file.getFileName()));
-            }
-        }
-        return start(List.of("--data-dir=" + copy));
+        return start(List.of("--data-dir=" + PrefilledStore.copy(dir.resolve("data"), dir)));
     }
 
     /** Changes the API token regularly, because a gateway limits the actions of each. */

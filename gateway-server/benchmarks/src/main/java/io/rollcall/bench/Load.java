@@ -33,10 +33,13 @@ final class Load implements Closeable {
     private final LongAdder replyCount = new LongAdder();
     private final AtomicReference<@Nullable Status> failure = new AtomicReference<>();
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+    private final MethodDescriptor<byte[], Integer> method;
     private volatile boolean isClosed;
     private int nextConnection;
 
-    private Load() {}
+    private Load(String method) {
+        this.method = RawMethod.of(method, RawMethod.LENGTH);
+    }
 
     /** Supplies the encoded request for each connection. */
     interface Requests {
@@ -49,14 +52,13 @@ final class Load implements Closeable {
      * one completes. For a streaming method, each connection has one stream with {@code inFlight} outstanding messages.
      */
     static Load closedLoop(List<ManagedChannel> channels, String method, Requests requests, int inFlight) {
-        Load load = new Load();
-        MethodDescriptor<byte[], Integer> descriptor = RawMethod.of(method, RawMethod.LENGTH);
+        Load load = new Load(method);
         for (int i = 0; i < channels.size(); i++) {
             if (RawMethod.isStreaming(method)) {
-                load.new StreamCaller(channels.get(i), descriptor, requests.of(i), inFlight).start();
+                load.new StreamCaller(channels.get(i), requests.of(i), inFlight).start();
             } else {
                 for (int k = 0; k < inFlight; k++) {
-                    load.new UnaryCaller(channels.get(i), descriptor, requests.of(i), true).call();
+                    load.new UnaryCaller(channels.get(i), requests.of(i), true).call();
                 }
             }
         }
@@ -68,11 +70,10 @@ final class Load implements Closeable {
      * waiting for replies.
      */
     static Load paced(List<ManagedChannel> channels, String method, Requests requests, int perSecond) {
-        Load load = new Load();
-        MethodDescriptor<byte[], Integer> descriptor = RawMethod.of(method, RawMethod.LENGTH);
+        Load load = new Load(method);
         Runnable call = () -> {
             int connection = load.nextConnection++ % channels.size();
-            load.new UnaryCaller(channels.get(connection), descriptor, requests.of(connection), false).call();
+            load.new UnaryCaller(channels.get(connection), requests.of(connection), false).call();
         };
         load.scheduler.scheduleAtFixedRate(call, 0, 1_000_000 / perSecond, TimeUnit.MICROSECONDS);
         return load;
@@ -140,13 +141,11 @@ final class Load implements Closeable {
     /** Makes a unary call, and optionally repeats it after each successful reply. */
     private final class UnaryCaller extends ClientCall.Listener<Integer> {
         private final ManagedChannel channel;
-        private final MethodDescriptor<byte[], Integer> method;
         private final byte[] request;
         private final boolean repeat;
 
-        UnaryCaller(ManagedChannel channel, MethodDescriptor<byte[], Integer> method, byte[] request, boolean repeat) {
+        UnaryCaller(ManagedChannel channel, byte[] request, boolean repeat) {
             this.channel = channel;
-            this.method = method;
             this.request = request;
             this.repeat = repeat;
         }
@@ -180,7 +179,7 @@ final class Load implements Closeable {
         private final byte[] request;
         private int initialMessages;
 
-        StreamCaller(ManagedChannel channel, MethodDescriptor<byte[], Integer> method, byte[] request, int inFlight) {
+        StreamCaller(ManagedChannel channel, byte[] request, int inFlight) {
             this.request = request;
             this.call = channel.newCall(method, CallOptions.DEFAULT);
             this.initialMessages = inFlight;

@@ -10,7 +10,6 @@ import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,8 +36,8 @@ record MemoryBenchmark(Testbed testbed) {
 
     void measure() throws Exception {
         Comparison comparison = new Comparison();
-        Path empty = createStore(0);
-        Path filled = createStore(NODES);
+        Path empty = testbed.createStore(0);
+        Path filled = testbed.createStore(NODES);
         for (Build build : testbed.builds()) {
             long bytes = heapAfterListing(build, filled, NODES) - heapAfterListing(build, empty, 0);
             Samples once = comparison.samplesOf(build.name());
@@ -66,12 +65,6 @@ record MemoryBenchmark(Testbed testbed) {
                 samples.add("resident memory when idle, MiB", server.residentMebibytes());
             }
         };
-    }
-
-    private Path createStore(int nodes) throws IOException {
-        Path dataDir = Files.createTempDirectory(testbed.scratch(), "memory");
-        PrefilledStore.create(dataDir, nodes);
-        return dataDir;
     }
 
     private long heapAfterListing(Build build, Path filled, int nodes) throws IOException, InterruptedException {

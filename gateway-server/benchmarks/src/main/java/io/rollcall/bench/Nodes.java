@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ManagedChannel;
 import io.rollcall.v1.GatewayServiceGrpc;
-import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceFutureStub;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.io.Closeable;
@@ -80,17 +79,14 @@ final class Nodes implements Closeable {
         return channels;
     }
 
-    GatewayServiceFutureStub stub(int node) {
-        return GatewayServiceGrpc.newFutureStub(channels.get(node - 1));
-    }
-
     /** Registers all nodes with a gateway. */
     void register() throws IOException, InterruptedException {
         register((channel, id) -> register(id));
     }
 
     ListenableFuture<?> register(int id) {
-        return stub(id).registerNode(registration(id).setNodesLimit(0).build());
+        return GatewayServiceGrpc.newFutureStub(channels.get(id - 1))
+                .registerNode(registration(id).setNodesLimit(0).build());
     }
 
     /** Registers all nodes using the given registrar. */

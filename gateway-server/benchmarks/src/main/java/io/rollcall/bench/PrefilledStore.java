@@ -55,18 +55,15 @@ final class PrefilledStore {
 
     private PrefilledStore() {}
 
-    /** Creates a store in which the default benchmark namespace contains the given number of nodes, with IDs from 1. */
-    static void create(Path dataDir, int nodes) throws IOException {
-        create(dataDir, List.of(Nodes.NAMESPACE), nodes);
-    }
-
-    /** Creates a store in which each namespace contains the given number of nodes, with IDs from 1. */
-    static void create(Path dataDir, List<String> namespaces, int nodes) throws IOException {
+    /** Returns a new data directory under {@code scratch}, in which each namespace has the given number of nodes. */
+    static Path create(Path scratch, List<String> namespaces, int nodes) throws IOException {
+        Path dataDir = Files.createTempDirectory(scratch, "filled");
         try (RegistryStore store = SqliteStore.open(dataDir, new SecureRandom())) {
             for (String namespace : namespaces) {
                 register(store, new NamespaceName(namespace), nodes);
             }
         }
+        return dataDir;
     }
 
     private static void register(RegistryStore store, NamespaceName namespace, int nodes) throws IOException {
@@ -84,8 +81,12 @@ final class PrefilledStore {
 
     /** Copies a store to a new data directory. */
     static Path copy(Path dataDir, Path scratch) throws IOException {
-        Path copy = Files.createTempDirectory(scratch, "filled");
-        Files.copy(dataDir.resolve(SqliteStore.FILE), copy.resolve(SqliteStore.FILE));
+        Path copy = Files.createTempDirectory(scratch, "data");
+        try (Stream<Path> files = Files.list(dataDir)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
         return copy;
     }
 

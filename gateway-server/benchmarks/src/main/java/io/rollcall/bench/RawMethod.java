@@ -60,10 +60,7 @@ final class RawMethod {
 
         @Override
         public synchronized int drainTo(OutputStream target) throws IOException {
-            int length = count - pos;
-            target.write(buf, pos, length);
-            pos = count;
-            return length;
+            return (int) transferTo(target);
         }
     }
 
@@ -72,11 +69,9 @@ final class RawMethod {
     }
 
     static <R> MethodDescriptor<byte[], R> of(String name, Marshaller<R> replies) {
-        return MethodDescriptor.<byte[], R>newBuilder()
+        return MethodDescriptor.newBuilder(BYTES, replies)
                 .setType(isStreaming(name) ? MethodType.BIDI_STREAMING : MethodType.UNARY)
                 .setFullMethodName(name)
-                .setRequestMarshaller(BYTES)
-                .setResponseMarshaller(replies)
                 .build();
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.bench;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Measures how long a gateway takes from JVM launch to readiness when its store holds many registered nodes. */
@@ -8,8 +7,7 @@ record StartupBenchmark(Testbed testbed) {
     private static final int NODES = 100_000;
 
     void measure() throws Exception {
-        Path filled = Files.createTempDirectory(testbed.scratch(), "starts");
-        PrefilledStore.create(filled, NODES);
+        Path filled = testbed.createStore(NODES);
         Comparison comparison = new Comparison();
         for (Build build : testbed.builds()) {
             Path dataDir = PrefilledStore.copy(filled, testbed.scratch());

@@ -50,4 +50,9 @@ record Testbed(List<Build> builds, Path certs, Path scratch, Closer closer) {
                 : id -> Channels.open(certs, namespace, id, server.port());
         return new Target(name, server, closer.register(new Nodes(count, channels)));
     }
+
+    /** Returns a new data directory with the given number of registered nodes. */
+    Path createStore(int nodes) throws IOException {
+        return PrefilledStore.create(scratch, List.of(Nodes.NAMESPACE), nodes);
+    }
 }
