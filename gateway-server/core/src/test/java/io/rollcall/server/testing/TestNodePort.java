@@ -27,7 +27,6 @@ import io.rollcall.server.access.permissions.SubjectInterceptor;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.transport.GrpcEndpoint;
 import io.rollcall.server.access.transport.SocketTracker;
-import io.rollcall.server.access.transport.TransportSettings;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
@@ -95,7 +94,7 @@ public final class TestNodePort implements AutoCloseable {
         config = ConfigReader.read(certs.configuration(), options);
         loader = new TrustPolicyLoader(
                 policies, clock, new Alarms(clock, subject -> {}), listener, background, background);
-        config.identity().namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
+        config.namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
                 policies,
@@ -120,7 +119,7 @@ public final class TestNodePort implements AutoCloseable {
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), listener, System::nanoTime);
         ConnectionIdentifier identifier = new ConnectionIdentifier(authenticator, sockets::gracefulClose);
         endpoint = new GrpcEndpoint(
-                        TransportSettings.from(config.settings().with(Setting.PORT, 0)),
+                        config.settings().with(Setting.PORT, 0),
                         Duration.ofSeconds(5),
                         trust,
                         sockets,
@@ -171,7 +170,7 @@ public final class TestNodePort implements AutoCloseable {
     }
 
     private NamespaceConfig namespaceConfig(String name) {
-        return config.identity().namespaces().stream()
+        return config.namespaces().stream()
                 .filter(namespace -> namespace.name().value().equals(name))
                 .findFirst()
                 .orElseThrow();

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.audit;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +59,6 @@ final class AuditRetention {
     private Instant expiredAt = Instant.EPOCH;
     private Instant measuredAt = Instant.EPOCH;
     private double overhead = 1;
-    private Set<Subject> raised = Set.of();
 
     /** The last record's id when the log was far below its limit. Until that changes, no chain needs to be read. */
     private long settledId = -1;
@@ -88,7 +87,7 @@ final class AuditRetention {
 
     void enforce() throws IOException {
         Duration expiryPeriod =
-                Collections.min(List.of(MAX_EXPIRY_PERIOD, settings.retention().dividedBy(10)));
+                Comparators.min(MAX_EXPIRY_PERIOD, settings.retention().dividedBy(10));
         if (hasElapsed(expiryPeriod, expiredAt)) {
             deleteExpired();
             expiredAt = clock.instant();
@@ -258,7 +257,6 @@ final class AuditRetention {
                                 + " events; to keep the old records, save them with rollcall-gateway audit export");
             }
         }
-        raised.stream().filter(subject -> !current.contains(subject)).forEach(alarms::clear);
-        raised = current;
+        alarms.retain(AlarmType.AUDIT_SHARE, current::contains);
     }
 }

@@ -50,12 +50,12 @@ class GrpcEndpointTest {
 
     private GrpcEndpoint endpoint(int port, Path certificate, Path key) {
         return new GrpcEndpoint(
-                TransportSettings.from(config.settings()
+                config.settings()
                         .with(Setting.PORT, port)
                         .with(Setting.TLS_CERTIFICATE, certificate)
-                        .with(Setting.TLS_KEY_FILE, key)),
+                        .with(Setting.TLS_KEY_FILE, key),
                 Duration.ZERO,
-                new ClientTrustManager(TestTrustPolicies.of(config.identity(), new TestClock(NOW)), clock),
+                new ClientTrustManager(TestTrustPolicies.of(config, new TestClock(NOW)), clock),
                 SocketTracker.forNodes(100, List.of(), new NoopIdentityListener(), System::nanoTime),
                 new ServerTransportFilter() {},
                 List.of(),
@@ -163,7 +163,7 @@ class GrpcEndpointTest {
         CertificateSpec server = CertificateSpec.server("CN=gateway");
         CertificateAuthority root = CertificateAuthority.selfSigned(
                 DevCerts.authoritySpec("x").subject("CN=root").asAuthority(1).signedBy("SHA1withECDSA"), clock);
-        CertificateAuthority weak = CertificateAuthority.of(
+        CertificateAuthority weak = new CertificateAuthority(
                 root.certificate(DevCerts.authoritySpec("x").subject("CN=weak").signedBy("SHA1withECDSA")), clock);
         Path shortKey = writePemFiles("short", root.certificate(server.keys(RsaKeys.generate(1024))));
         assertRefused(
