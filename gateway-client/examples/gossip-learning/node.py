@@ -1,4 +1,4 @@
-"""Runs one node until it is stopped, and prints a line of JSON for each round."""
+"""Runs one node until it is stopped or has finished, and prints a line of JSON for each round."""
 
 import argparse
 import json
@@ -48,6 +48,12 @@ class Learner:
         return learning.accuracy(average)
 
 
+def have_all_finished(view, rounds):
+    """A node must not leave earlier, because slower nodes need its vote for their last round."""
+    nodes = [node for node in view.nodes.values() if CAPABILITY in node.capabilities] if view else []
+    return bool(nodes) and all(int(node.metadata.get("round", 0)) >= rounds for node in nodes)
+
+
 def run(client, options):
     address = f"{options.host}:{options.port}"
     tls = client.peer_tls()
@@ -61,6 +67,9 @@ def run(client, options):
         with ThreadPoolExecutor(max_workers=1) as worker:
             while not member.state.is_terminal:  # An outage of the gateway does not end the session.
                 if stopping.is_set():  # PySyncObj swallows a SystemExit that is raised while it decodes a message.
+                    return
+                if 0 < options.rounds <= last_number and have_all_finished(member.view, options.rounds):
+                    member.retire()  # Otherwise, Rollcall expects this node to return, and shows the cluster as down.
                     return
                 current = group.poll()
                 if current is None or current.number == last_number:
@@ -90,6 +99,7 @@ def main():
     parser.add_argument("--port", required=True, type=int, help="the port for Raft; gossip uses the next port")
     parser.add_argument("--parts", default=5, type=int, help="the number of parts into which the data is divided")
     parser.add_argument("--round-interval", default=1.0, type=float, help="the minimum duration of a round in seconds")
+    parser.add_argument("--rounds", default=0, type=int, help="finish when all nodes reach this round (default: never)")
     options = parser.parse_args()
     logging.basicConfig(level=logging.INFO, format=f"{Path(options.credentials).name}: %(message)s")
     for number in signal.SIGINT, signal.SIGTERM:

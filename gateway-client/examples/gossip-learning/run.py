@@ -17,8 +17,14 @@ def start_node(node_id, options, output):
     command = [sys.executable, str(Path(__file__).with_name("node.py")), f"--gateway={options.gateway}"]
     command += [f"--credentials={options.credentials}/node-{node_id}", f"--state={options.state}/node-{node_id}"]
     command += [f"--port={options.port + 2 * (node_id - 1)}", f"--parts={len(NODE_IDS)}", "--host=127.0.0.1"]
+    command += [f"--rounds={options.rounds}"]
     # A separate session keeps Ctrl-C from reaching the node, which would otherwise be interrupted twice.
     return subprocess.Popen(command, stdout=output, start_new_session=True)
+
+
+def print_row(result, accuracies):
+    cells = "".join(f"{accuracies.get(node_id, '-'):>8}" for node_id in NODE_IDS)
+    print(f"{result['round']:5}{result['leader']:8}{cells}", flush=True)
 
 
 def print_rounds(lines):
@@ -30,10 +36,11 @@ def print_rounds(lines):
         elif result["round"] < latest["round"]:
             continue
         elif result["round"] > latest["round"]:
-            cells = "".join(f"{row.get(node_id, '-'):>8}" for node_id in NODE_IDS)
-            print(f"{latest['round']:5}{latest['leader']:8}{cells}", flush=True)
+            print_row(latest, row)
             row = {}
         latest, row[result["node"]] = result, f"{result['accuracy']:.1f}%"
+    if latest is not None:
+        print_row(latest, row)
 
 
 def main():
@@ -42,6 +49,7 @@ def main():
     parser.add_argument("--gateway", default="localhost:8090", help="the gateway's address (default: %(default)s)")
     parser.add_argument("--state", default="gossip-state", help="the nodes' storage directory (default: %(default)s)")
     parser.add_argument("--port", default=7100, type=int, help="the first of ten ports (default: %(default)s)")
+    parser.add_argument("--rounds", default=0, type=int, help="finish when all nodes reach this round (default: never)")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
@@ -56,7 +64,8 @@ def main():
     try:
         print("The process ids of nodes 1 to 5 are", *(node.pid for node in nodes), flush=True)
         print_rounds(open(reader, closefd=False))
-        sys.exit("All nodes have exited.")
+        if not options.rounds or any(node.wait() for node in nodes):
+            sys.exit("All nodes have exited.")
     except KeyboardInterrupt:
         print("Stopping the nodes.")
     finally:

@@ -27,6 +27,8 @@ from typing import Callable, List, Optional, Set, Tuple
 from unittest import mock
 
 from rollcall import GatewayClient, NodeSession
+from rollcall._calls import GET_STATS
+from rollcall.v1 import gateway_pb2 as pb
 
 ROOT = Path(__file__).resolve().parents[3]
 GATEWAY = ROOT / "gateway-server" / "app"
@@ -101,6 +103,10 @@ def code_blocks(page: Path, heading: str) -> List[str]:
     section = re.split(r"^## ", page.read_text(), flags=re.MULTILINE)
     (text,) = (part for part in section if part.startswith(f"{heading}\n"))
     return re.findall(r"^```\w*\n(.*?)^```$", text, flags=re.MULTILINE | re.DOTALL)
+
+
+def cluster_health(client: GatewayClient) -> str:
+    return client._calls.call(GET_STATS, pb.GetStatsRequest(with_cluster=True)).cluster.health
 
 
 def await_heartbeats(session: NodeSession, count: int) -> None:

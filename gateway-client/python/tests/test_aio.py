@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import rollcall
-from harness import TIMEOUT, GatewayCase, await_heartbeats
+from harness import TIMEOUT, GatewayCase, await_heartbeats, cluster_health
 from rollcall import EpochEndedError, EpochFile, SessionListener, SessionState, aio
 from rollcall._session_loop import SessionLoop
 
@@ -109,6 +109,18 @@ class AsyncioTest(GatewayCase):
             self.assertEqual((False, [1]), (start.is_restart, [node.id for node in start.members]))
             await second.report_ready(start)
             self.assertTrue(file.has_been_ready())
+
+    @on_event_loop
+    async def test_h1_member_with_a_disk_is_expected_until_it_retires(self):
+        file = EpochFile(tempfile.mkdtemp(dir=self.files.directory))
+        for leave, health in (aio.ClusterMember.close, "down"), (aio.ClusterMember.retire, "empty"):
+            async with self.async_client(1) as client:
+                member = client.join("10.0.0.1", 5000, epoch_file=file)
+                await member.report_ready(await member.wait_for_start())
+                await member.wait_for_view(lambda view: view.ready_members)
+                await leave(member)
+                self.assertIs(SessionState.CLOSED, member.state)
+            self.assertEqual(health, cluster_health(self.operator(self.shared())))
 
     @on_event_loop
     async def test_b3_canceled_start_closes_the_member_and_a_started_member_ends_with_its_epoch(self):

@@ -17,7 +17,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from unittest import mock
 
-from harness import ROOT, TIMEOUT, GatewayCase, eventually, long_form, reserve_ports
+from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, eventually, long_form, reserve_ports
 
 EXAMPLE = ROOT / "gateway-client" / "examples" / "gossip-learning"
 NODE_IDS = range(4)
@@ -175,7 +175,7 @@ class GossipLearningTest(GatewayCase):
             self.assertGreater(self.results(node_id)[-1]["round"], last_round, "the rounds must continue")
 
     @long_form
-    def test_one_command_trains_five_nodes_and_deregisters_them_when_it_is_stopped(self):
+    def test_one_command_trains_five_nodes_which_deregister_when_stopped_and_retire_when_finished(self):
         issue = [str(ROOT / "scripts" / "dev-certs"), str(self.files.certs), f"--namespace={self.namespace}:1-5"]
         subprocess.run(issue, check=True, stdout=subprocess.DEVNULL)
         command = [sys.executable, "-B", str(EXAMPLE / "run.py"), str(self.files.certs / self.namespace)]
@@ -187,8 +187,15 @@ class GossipLearningTest(GatewayCase):
                 (pooled,) = next(rows)
                 self.assertTrue(any(len(row) == 5 and min(row) >= pooled - 2 for row in rows))
                 self.assertEqual([1, 2, 3, 4, 5], sorted(node.id for node in operator.nodes()))
+                last_round = max(int(node.metadata.get("round", 0)) for node in operator.nodes())
             finally:
                 process.terminate()
                 process.communicate()
         self.assertEqual(0, process.returncode)
         self.assertEqual([], operator.nodes())
+        self.assertEqual("down", cluster_health(operator), "an interrupted run is expected to continue")
+
+        last_round += 8  # All five nodes must have returned by then.
+        output = subprocess.check_output([*command, f"--rounds={last_round}"], text=True, timeout=TIMEOUT)
+        self.assertGreaterEqual(int(output.splitlines()[-1].split()[0]), last_round)
+        self.assertEqual("empty", cluster_health(operator))

@@ -16,7 +16,7 @@ from types import SimpleNamespace
 from unittest import mock
 
 import rollcall
-from harness import SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, cluster_health, eventually, long_form
 from rollcall._presence import Peer, Prober, Responder, answer_of
 from rollcall._rendezvous import ClosedError, Job, Rendezvous
 from rollcall._rounds import RUNNING, WAITING, AgentState, holders, incumbents, queue
@@ -87,6 +87,18 @@ class RendezvousTest(AgentCase):
         self.assertRaisesRegex(ClosedError, "job job has finished", waiting.result, TIMEOUT)
         eventually(lambda: 3 not in third._view.nodes, "the finished agent has left")
         self.assertEqual(0, third.restart_reasons(), "the remaining workers may finish")
+
+    def test_h1_consecutive_jobs_are_never_degraded_and_leave_the_cluster_empty(self):
+        operator = self.operator(self.gateway)
+        for number in 1, 2:
+            agents = [self.agent(node_id, replace(JOB, id=f"job-{number}")) for node_id in (1, 2)]
+            self.assert_round(self.enter(*agents), number, (1, 2))
+            self.assertEqual("healthy", cluster_health(operator))
+            for agent, health in zip(agents, ("forming", "empty")):
+                agent.close(is_job_finished=True)
+                self.assertEqual(health, cluster_health(operator))
+        self.agent(1)
+        self.assertEqual("forming", cluster_health(operator), "the next job waits for its second agent")
 
     def test_no_second_world_forms_while_a_member_holds_its_lease(self):
         relay = self.relay(self.gateway)

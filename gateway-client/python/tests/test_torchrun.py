@@ -12,7 +12,7 @@ import unittest
 from contextlib import closing
 from pathlib import Path
 
-from harness import ROOT, TIMEOUT, GatewayCase, code_blocks, eventually, long_form
+from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, code_blocks, eventually, long_form
 from rollcall._rendezvous import Job, Rendezvous
 
 TORCHRUN = ROOT / "target" / "tools" / "torch" / "bin" / "torchrun"
@@ -133,6 +133,7 @@ class TorchrunTest(GatewayCase):
         (self.directory / "stop").touch()
         self.assertEqual([0, 0], [agent.wait(TIMEOUT) for agent in agents.values()])
         self.assertEqual(["suspected"], [node.status for node in operator.nodes()], "only agent e is still listed")
+        self.assertEqual("empty", cluster_health(operator), "the job has finished without that agent")
         watch.wait_for_view(lambda view: len(view.nodes) == 1, timeout=TIMEOUT)
         self.assertIn("finished", [node.metadata["torchrun.phase"] for node in entries if node])
 

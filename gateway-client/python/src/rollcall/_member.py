@@ -61,7 +61,8 @@ class ClusterMember:
     member and create a new one.
 
     Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`start`, the waits,
-    :meth:`report_ready` and :meth:`close` block. The session's listener may call ``close``, but must not wait.
+    :meth:`report_ready`, :meth:`retire` and :meth:`close` block. The session's listener may call ``close``, but must
+    not wait.
     """
 
     def __init__(
@@ -236,6 +237,15 @@ class ClusterMember:
     ) -> None:
         """Like :meth:`NodeSession.update`. Never blocks, and may be called before the first registration."""
         self._loop.update(address, capabilities, metadata)
+
+    def retire(self) -> None:
+        """Like :meth:`close`, but for a member that leaves permanently.
+
+        After ``close``, a member with an epoch file keeps its cluster degraded or down until it returns (H1). If the
+        session has already ended, or the gateway is unreachable, an operator must retire the member instead.
+        """
+        self._loop.is_retiring = True
+        self.close()
 
     def close(self) -> None:
         """Ends the session and deregisters the node. Waiting calls fail. Never raises, and keeps the epoch file."""

@@ -74,6 +74,7 @@ class SessionLoop:
         self.member_of_epoch = 0
         self.is_unready = False
         self.has_disk = False
+        self.is_retiring = False
         self.latest: Optional[Registration] = None
         """The most recent successful registration, or None before the first one."""
         self.latest_revision: Optional[Revision] = None
@@ -287,8 +288,9 @@ class SessionLoop:
         self._on_end()
 
     def _leave(self, incarnation: int, timeout: float) -> None:
+        request = pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation, retire=self.is_retiring)
         try:
-            self._calls.call(REMOVE_NODE, pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation), timeout)
+            self._calls.call(REMOVE_NODE, request, timeout)
         except (GatewayError, CredentialsError, ValueError) as e:
             _log.info(
                 "Node %s could not deregister, so it may stay registered until its lease expires: %s", self.node_id, e

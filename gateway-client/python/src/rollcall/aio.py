@@ -181,6 +181,9 @@ class ClusterMember(_Closing):
     ) -> None:
         self._member.update(address=address, capabilities=capabilities, metadata=metadata)
 
+    async def retire(self) -> None:
+        await _complete(self._member.retire)
+
     async def close(self) -> None:
         await _complete(self._member.close)
 

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * its listener also receives {@link SessionListener#epochEnded}. To start again, leave the old cluster, close the
  * member and create a new one.
  *
- * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException} and {@link #close} block.
- * A listener may call {@code close}, but must not wait in the other blocking methods.
+ * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, {@link #retire} and
+ * {@link #close} block. A listener may call {@code close}, but must not wait in the other blocking methods.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -406,6 +406,16 @@ public final class ClusterMember implements AutoCloseable {
     private EpochEndedException epochEnded() {
         ClusterStart start = stored != null ? stored : latest;
         return new EpochEndedException(nodeId, start == null ? 0 : start.epoch(), hasBeenReady);
+    }
+
+    /**
+     * Like {@link #close}, but for a member that leaves permanently. After {@code close}, a member with an {@link
+     * EpochFile} keeps its cluster degraded or down until it returns (H1). If the session has already ended, or the
+     * gateway is unreachable, an operator must retire the member instead.
+     */
+    public void retire() {
+        loop.leaveAsRetired();
+        close();
     }
 
     /**

@@ -28,8 +28,8 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
     static final String CAPABILITY = "hazelcast";
 
     // These metadata keys are present only if a member accepts clients at a separate address (advanced-network).
-    static final String CLIENT_HOST = "hazelcast-client-host";
-    static final String CLIENT_PORT = "hazelcast-client-port";
+    static final String CLIENT_HOST = "hazelcast.client-host";
+    static final String CLIENT_PORT = "hazelcast.client-port";
 
     private volatile @Nullable GatewayClient gateway;
 

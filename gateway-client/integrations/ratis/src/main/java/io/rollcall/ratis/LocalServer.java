@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroup;
@@ -87,6 +88,13 @@ final class LocalServer implements Closeable {
     /** Returns whether this peer is in its latest configuration, which may not be committed yet. */
     boolean isConfigured() {
         return configured(server.getId()) != null;
+    }
+
+    /** Also detects a removal in progress, because the leader does not send the final configuration to this peer. */
+    boolean isRemoved() {
+        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                .flatMap(role -> division.getRaftConf().getCurrentPeers(role).stream())
+                .noneMatch(peer -> peer.getId().equals(server.getId()));
     }
 
     private @Nullable RaftPeer configured(RaftPeerId id) {

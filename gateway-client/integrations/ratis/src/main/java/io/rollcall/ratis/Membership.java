@@ -51,6 +51,7 @@ final class Membership implements Closeable {
     };
 
     private ClusterMember member;
+    private boolean isReady;
     private Admissions admissions = new Admissions();
     private volatile LocalServer server;
     private volatile boolean isGatewayDown;
@@ -135,6 +136,7 @@ final class Membership implements Closeable {
             requireConfigured();
         }
         member.reportReady(start);
+        isReady = true;
         log.info(
                 "Node {} is ready as {} in the Ratis group {} of epoch {}",
                 member.nodeId(),
@@ -271,7 +273,11 @@ final class Membership implements Closeable {
         try {
             server.close();
         } finally {
-            member.close();
+            if (isReady && server.isRemoved()) {
+                member.retire();
+            } else {
+                member.close();
+            }
         }
     }
 }

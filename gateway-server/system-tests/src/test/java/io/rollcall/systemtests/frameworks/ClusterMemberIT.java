@@ -14,6 +14,7 @@ import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.SessionState;
+import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -184,6 +185,24 @@ class ClusterMemberIT {
             NodeCalls.reportReady(channel, 1, incarnation, 1);
         }
         await().until(listed, Node::unready);
+    }
+
+    @Test
+    void h1_aMemberWithADisk_isExpectedUntilItRetires() throws Exception {
+        GatewayClient operator = client(namespace.operatorDirectory());
+        ClusterMember first = onDisk(1);
+        first.start(start -> {});
+        ClusterMember second = onDisk(2);
+        second.start(start -> {});
+
+        second.retire();
+        assertThat(HealthCalls.summary(operator))
+                .containsEntry("health", "healthy")
+                .containsEntry("expected", 1);
+        first.close();
+        assertThat(HealthCalls.summary(operator))
+                .containsEntry("health", "down")
+                .containsEntry("expected", 1);
     }
 
     private ClusterMember inMemory(int id) {

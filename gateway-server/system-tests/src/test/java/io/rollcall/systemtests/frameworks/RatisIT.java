@@ -16,6 +16,7 @@ import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.issuer.Credential;
 import io.rollcall.ratis.RatisMember;
 import io.rollcall.systemtests.frameworks.RatisFramework.Running;
@@ -250,7 +251,13 @@ class RatisIT extends FrameworkScenarios {
 
             assertAllReplicate();
             assertThat(peerIds(kept)).hasSize(running.size());
+            await().untilAsserted(
+                            () -> assertThat(HealthCalls.summary(operator)).containsEntry("health", "healthy"));
         }
+        stop(running.keySet().iterator().next());
+        assertThat(HealthCalls.summary(operator))
+                .containsEntry("health", "down")
+                .containsEntry("expected", 1);
     }
 
     @Test

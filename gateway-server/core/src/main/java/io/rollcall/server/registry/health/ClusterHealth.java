@@ -146,7 +146,7 @@ public final class ClusterHealth {
         if (expected() == 0) {
             return Health.EMPTY;
         } else if (faultTimes().findAny().isEmpty()) {
-            return awaited.isEmpty() ? Health.HEALTHY : Health.FORMING;
+            return awaited.isEmpty() && !isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
         }
         boolean isServing = awaitedMembers.isEmpty() ? ready() > 0 : readyMembers > 0;
         return isServing && !hasLostQuorum() ? Health.DEGRADED : Health.DOWN;
@@ -170,7 +170,12 @@ public final class ClusterHealth {
 
     /** Returns whether ready members have lost their leader. A cluster that reports no terms may not need one. */
     public boolean isLeaderMissing() {
-        return readyMembers > 0 && state.leader().term() > 0 && state.leader().leader() == null;
+        return readyMembers > 0 && state.leader().term() > 0 && state.leader().leader() == null && !isBetweenRounds();
+    }
+
+    /** A torchrun job has no leader while its agents gather or finish, and inherits the term of the previous job. */
+    private boolean isBetweenRounds() {
+        return software.equals("torchrun") && readyMembers > 0 && state.leader().leader() == null;
     }
 
     /**
