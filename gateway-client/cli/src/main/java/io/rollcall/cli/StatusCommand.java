@@ -8,6 +8,11 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Stats;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -30,6 +35,7 @@ import picocli.CommandLine.Option;
 final class StatusCommand extends EitherPortCommand.OnCluster {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LAST_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     @Option(
             names = "--check",
@@ -40,7 +46,7 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
             names = "--wait",
             paramLabel = "DURATION",
             description =
-                    "Like --check, but first waits up to this long, also through an outage of the gateway. The last request may end later.")
+                    "Like --check, but first waits up to this long, also through an outage of the gateway. The last request gets 5s more.")
     private @Nullable Duration wait;
 
     @Option(
@@ -52,6 +58,26 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (wait == null) {
+            return show();
+        }
+        // The timeouts and retries of the requests could exceed the wait by more than a minute.
+        FutureTask<Integer> task = new FutureTask<>(this::show);
+        new Thread(task, "status").start();
+        try {
+            return task.get(wait.plus(LAST_REQUEST_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw new AdminException(
+                    ExitCode.UNREACHABLE,
+                    "the gateway did not respond before --wait ended; check that it is running and reachable");
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    private int show() throws InterruptedException {
         boolean isForAll = namespace().isEmpty()
                 && nodePortOption().isEmpty()
                 && (isGiven("--admin") || !gateway.hasCredentials());
@@ -116,7 +142,9 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
     /** Repeats a read until its result is healthy or the wait is over, and sets the exit code from the last result. */
     private <T extends JsonNode> T await(Supplier<T> read, Predicate<JsonNode> isHealthy) {
         long start = System.nanoTime();
-        BooleanSupplier isOver = () -> wait == null || wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
+        BooleanSupplier isOver = () -> wait == null
+                || Thread.currentThread().isInterrupted()
+                || wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
         while (true) {
             try {
                 T result = read.get();

@@ -21,6 +21,9 @@ final class Subprocess {
     private static final int CANNOT_EXECUTE = 126;
     private static final int NOT_FOUND = 127;
 
+    /** A signal to the whole process group stops the server before it interrupts the supervisor, and is no crash. */
+    private static final long SIGNAL_DELAY_MILLIS = 250;
+
     /** The launcher saves each variable that it changes under this prefix, as "=VALUE", or as "" if it was unset. */
     private static final String SAVED = "ROLLCALL_SAVED_";
 
@@ -128,6 +131,7 @@ final class Subprocess {
     /** Waits for the given time, and fails if the server exits. A removed etcd member exits with status 0. */
     void requireRunningFor(Duration time) throws InterruptedException {
         if (process.waitFor(time.toMillis(), TimeUnit.MILLISECONDS)) {
+            Thread.sleep(SIGNAL_DELAY_MILLIS);
             throw SupervisorException.exited(
                     process.exitValue(), "the server exited with status " + process.exitValue());
         }

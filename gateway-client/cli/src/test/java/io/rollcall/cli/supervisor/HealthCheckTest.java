@@ -27,6 +27,20 @@ class HealthCheckTest {
         assertThat(isReadyAfter(1, "/missing")).isFalse();
     }
 
+    @Test
+    void h2_theFailure_changesWithItsWords_butNotWithItsNumbers() throws InterruptedException {
+        isReadyAfter(1, "true");
+        isReadyAfter(3, "eval echo first line; echo 9:59 disk full; false");
+        isReadyAfter(10, "eval echo 10:00 disk full; false");
+        assertThat(check.health().failure()).isEqualTo("the check failed: exit status 1: 9:59 disk full");
+
+        isReadyAfter(10, "eval echo access denied; false");
+        assertThat(check.health().failure()).endsWith("access denied");
+
+        isReadyAfter(1, "true");
+        assertThat(check.health().failure()).isEmpty();
+    }
+
     private boolean isReadyAfter(int attempts, String command) throws InterruptedException {
         for (int i = 0; i < attempts; i++) {
             check.run(Map.of("CHECK", command));

@@ -35,7 +35,7 @@ class BothFormsIT {
 
     /** The fields that the node port does not reveal. */
     private static final List<String> ADMINISTRATORS_ONLY =
-            List.of("name", "enrollment", "certificate_expires_at", "leader_claim", "likely_cause", "issues");
+            List.of("name", "enrollment", "certificate_expires_at", "leader_claim", "likely_cause");
 
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(OperatedCluster::configure);
@@ -80,7 +80,12 @@ class BothFormsIT {
         NodeCalls.join(cluster.node(3), 3, request -> request.putMetadata("rollcall.waiting-for", "node 9"));
         NodeCalls.join(cluster.node(4), 4, request -> request.setJoining(false).setLeaderIneligible(true));
         assertReadsAgree(
-                "'granted'", "creating_cluster", "bootstrap_pending", "server_stopped", "'leader_eligible':false");
+                "'granted'",
+                "creating_the_cluster",
+                "waiting_for_the_bootstrap",
+                "cannot_start",
+                "waiting for node 9",
+                "'leader_eligible':false");
 
         NodeCalls.reportReady(cluster.node(1), 1, 1);
         NodeCalls.reportLeader(cluster.node(1), 1, 101, 7);
@@ -91,23 +96,23 @@ class BothFormsIT {
         }
 
         EXTENSION.gateway().elapse(Duration.ofMinutes(6));
-        cluster.awaitStatus("4 suspected");
-        assertReadsAgree("'suspected':4", "members_suspected");
+        cluster.awaitNodes("suspected", 4);
+        assertReadsAgree("'suspected':4", "no_heartbeats");
 
         EXTENSION.gateway().elapse(Duration.ofMinutes(5));
-        cluster.awaitStatus("4 failed");
+        cluster.awaitNodes("failed", 4);
         NodeCalls.registerAsJoining(cluster.node(1), 1, 201);
-        assertReadsAgree("'status':'failed'", "no_ready_member", "'bootstrap_node':true");
+        assertReadsAgree("'state':'failed'", "no_ready_member", "'bootstrap_node':true");
         assertThat(agreedJson("node list NAMESPACE --state failed")).hasSize(3);
         assertThat(inBothForms("node list NAMESPACE --format {node_id}={address}"))
                 .map(Result::out)
                 .containsOnly("1=10.0.0.1:5000\n");
         assertThat(inBothForms("node list NAMESPACE"))
-                .allSatisfy(table -> assertThat(table.err()).contains("No ready member is left"))
+                .allSatisfy(table -> assertThat(table.err()).contains("The cluster is down"))
                 .map(table -> table.out().lines().findFirst().orElseThrow().replaceAll(" +", " "))
                 .containsExactly(
-                        "NODE NAME ROLE STATUS ADDRESS SEEN CAPABILITIES CREDENTIALS RENEWED PROGRESS",
-                        "NODE ROLE STATUS ADDRESS SEEN CAPABILITIES PROGRESS");
+                        "NODE NAME ROLE STATE ADDRESS SEEN CAPABILITIES CREDENTIALS RENEWED SINCE REASON",
+                        "NODE ROLE STATE ADDRESS SEEN CAPABILITIES SINCE REASON");
     }
 
     @Test
@@ -122,6 +127,7 @@ class BothFormsIT {
             for (String change : CHANGES) {
                 assertChangeAgrees(twin, change.replace(" --yes", ""), 2);
                 assertChangeAgrees(twin, change, 0);
+                assertReadsAgree(change.contains("evict") ? "'state':'offline'" : "earlier_epoch");
             }
             assertThat(List.of(cluster, twin)).allSatisfy(each -> assertThat(
                             each.asAdministrator("status NAMESPACE").out())
@@ -160,15 +166,13 @@ class BothFormsIT {
         List<Result> results = inBothForms(command + " --json");
         List<JsonNode> admin = results.get(0).json();
         List<JsonNode> operator = results.get(1).json();
-        admin.removeIf(row -> row.path("status").asText().matches("offline|operator"));
+        admin.removeIf(row -> row.has("identity") && !row.has("address"));
         assertThat(results).map(Result::err).containsOnly("");
         assertThat(results.get(1).exitCode()).isEqualTo(results.get(0).exitCode());
         assertThat(operator).as(command).hasSameSizeAs(admin);
         for (int i = 0; i < admin.size(); i++) {
             ObjectNode expected = ((ObjectNode) admin.get(i)).remove(ADMINISTRATORS_ONLY);
-            if (expected.get("waiting") instanceof ObjectNode waiting) {
-                waiting.remove("advice");
-            }
+
             compareAndRemoveTimes(expected, (ObjectNode) operator.get(i));
         }
         assertThat(operator).as(command).isEqualTo(admin);

@@ -86,15 +86,15 @@ class DestructiveCommandsIT {
                 .doesNotContain(disk);
         List.of(1, 2, 3).forEach(cluster::startMember);
 
-        for (String status : List.of("3 active", "3 suspected")) {
-            cluster.awaitStatus(status);
+        for (String state : List.of("ready", "suspected")) {
+            cluster.awaitNodes(state, 3);
             cluster.admin.assertFails(
                     "node remove " + cluster.name + " 4 1 --yes --json",
                     1,
                     "NODES_RUNNING",
                     "node/1 holds a lease",
                     "Stop it or revoke it first");
-            EXTENSION.gateway().elapse(Duration.ofSeconds(status.endsWith("active") ? 360 : 1));
+            EXTENSION.gateway().elapse(Duration.ofSeconds(state.equals("ready") ? 360 : 1));
         }
         assertThat(confirmed("node revoke NAMESPACE 1")).contains("of node/1 can still rejoin", "own membership");
         assertThat(confirmed("node remove NAMESPACE 1 operator/ana"))
@@ -102,7 +102,7 @@ class DestructiveCommandsIT {
                 .doesNotContain(disk);
         confirmed("node evict NAMESPACE 2");
         EXTENSION.gateway().elapse(Duration.ofMinutes(5));
-        cluster.awaitStatus("1 failed");
+        cluster.awaitNodes("failed", 1);
 
         assertThat(confirmed("node remove NAMESPACE 2 3 4"))
                 .contains("node/2, node/3, node/4 returns", disk, "revoke the node instead");

@@ -66,8 +66,11 @@ final class OperatedCluster implements AutoCloseable {
         return AdminCli.run(command.replace(" NAMESPACE", ""), "--credentials=" + operator, "--timeout=1m");
     }
 
-    void awaitStatus(String text) {
-        await().until(() -> asAdministrator("status NAMESPACE").out().contains(text));
+    void awaitNodes(String state, int count) {
+        await().until(() -> asAdministrator("node list NAMESPACE --json --state " + state)
+                        .json()
+                        .size()
+                == count);
     }
 
     @Override

@@ -256,7 +256,7 @@ class CommandLineIT {
                     .hasSize(2)
                     .last()
                     .asString()
-                    .contains("leader", "active", "10.0.0.1:5000", "raft,gossip,test");
+                    .contains("leader", "ready", "10.0.0.1:5000", "raft,gossip,test");
             assertThat(runForOutput(EXIT_OK, node1, "node", "list", "--json"))
                     .contains("\"node_id\":1", "\"zone\":\"a\"", "\"leader\":true");
             assertThat(runForOutput(EXIT_OK, node1, "xds", "status")).endsWith("10.0.0.1:5000  published");
@@ -266,8 +266,8 @@ class CommandLineIT {
                             "node",
                             "list",
                             "--format",
-                            "{host} n{node_id} {metadata.zone} {address} {status} $1"))
-                    .isEqualTo("10.0.0.1 n1 a 10.0.0.1:5000 active $1");
+                            "{host} n{node_id} {metadata.zone} {address} {state} $1"))
+                    .isEqualTo("10.0.0.1 n1 a 10.0.0.1:5000 ready $1");
             assertThat(runForOutput(EXIT_OK, node1, "node", "list", "--format", "{metadata.none}"))
                     .isEmpty();
             assertThat(runForOutput(EXIT_OK, node1, "node", "list", "--format", "{node_id}", "--capability", "raft"))
@@ -283,7 +283,7 @@ class CommandLineIT {
             assertThat(runForOutput(EXIT_REFUSED, node1, "cluster", "report-leader", "1", "--term", "2"))
                     .startsWith("refused: ");
             assertThat(runForOutput(EXIT_OK, node1, "status"))
-                    .contains("1 (1 active, 0 suspected, 0 failed)", "leader            node 1");
+                    .contains("alpha: healthy, 1 of 1 ready", "leader: node 1, term 3");
             assertThat(runForOutput(EXIT_PROBLEM_FOUND, node1, "doctor", "--register"))
                     .contains("FAIL  registration: node 1 is running");
 
@@ -372,7 +372,7 @@ class CommandLineIT {
             try (Command json = command(watcher, "node", "watch", "--count=1", "--json", "--target", relay.target());
                     Command text = command(watcher, "node", "watch", "--count=1", "--target", relay.target())) {
                 await().until(() -> json.lines().toString().contains("node/1")
-                        && text.lines().toString().contains("node 1 active"));
+                        && text.lines().toString().contains("node 1 ready"));
                 first.shutDown();
                 try (InProcessGateway empty = GatewayBuilder.in(dir.resolve("resync"))
                         .options("--store=memory")

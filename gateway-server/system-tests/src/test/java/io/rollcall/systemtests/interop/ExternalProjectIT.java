@@ -89,7 +89,7 @@ class ExternalProjectIT {
                             gateway.target(),
                             gateway.certs().namespace("alpha").nodeDirectory(1).toString()))) {
                 node.awaitLine("node 1 is ready");
-                watch.awaitText("{\"identity\":\"node/1\",\"node_id\":1,\"status\":\"active\"");
+                watch.awaitText("{\"identity\":\"node/1\",\"node_id\":1,\"state\":\"ready\"");
                 node.terminate();
             }
             await().untilAsserted(

@@ -3,14 +3,17 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.cli.Main;
 import io.rollcall.client.EpochFile;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.Revision;
 import io.rollcall.client.SessionListener;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -38,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the supervisor in this JVM, with a shell script as the server, so that a test controls each check and position. */
 class RunCommandIT {
@@ -199,6 +203,100 @@ class RunCommandIT {
 
         member(1, "--adopt").awaitLog("in the role restart");
         assertThat(operator.stats().bootstrapInitiated()).isTrue();
+    }
+
+    private List<String> volumeOption(boolean hasVolume) throws IOException {
+        return hasVolume ? List.of("--volume=" + home(1).resolve("volume")) : List.of();
+    }
+
+    private AdminCli.Result cli(String arguments) {
+        return AdminCli.run(arguments, "--target=" + gateway.target(), credentialsOf(2), "--timeout=1m");
+    }
+
+    private void awaitStatus(String... parts) {
+        await().untilAsserted(() -> assertThat(cli("status").out()).contains(parts));
+    }
+
+    /** Asserts that the gateway already has the failure when the supervisor exits. Returns when the fault began. */
+    private String assertFails(Run run, int status) throws Exception {
+        String message = "the server exited with status " + status;
+        run.assertExits(7, message);
+        assertThat(run.output.toString()).doesNotContain("has an active session", "evicted");
+        assertThat(operator.nodes().nodes()).isEmpty();
+        assertThat(cli("status").out())
+                .contains("down, 0 of 1 ready", "the server failed on node 1", "node 1 reports \"" + message);
+        JsonNode node = cli("node list --json").json().get(0);
+        assertThat(node.path("state").asText()).isEqualTo("failed");
+        return node.required("since").asText();
+    }
+
+    @ParameterizedTest(name = "with a volume: {0}")
+    @ValueSource(booleans = {true, false})
+    void h2_aCrashBeforeTheFirstSuccessfulCheck_isAFailure(boolean hasVolume) throws Exception {
+        assertFails(crashing(hasVolume, 3), 3);
+    }
+
+    private Run crashing(boolean hasVolume, int status) throws IOException {
+        List<String> options = new ArrayList<>(volumeOption(hasVolume));
+        options.addAll(List.of("--", "sh", "-c", "exit " + status));
+        return new Run(1, options);
+    }
+
+    @ParameterizedTest(name = "with a volume: {0}")
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void h2_aCrashAndARestartLoop_failTheSessionAtOnce_andTheRestartDoesNotWait(boolean hasVolume) throws Exception {
+        Run first = new Run(1, volumeOption(hasVolume));
+        awaitStatus("healthy, 1 of 1");
+
+        first.server().orElseThrow().destroyForcibly();
+        String since = assertFails(first, 137);
+        assertThat(assertFails(crashing(hasVolume, 3), 3)).isEqualTo(since);
+        assertThat(assertFails(crashing(hasVolume, 0), 0)).isEqualTo(since);
+
+        Run repaired = new Run(1, volumeOption(hasVolume));
+        awaitStatus("healthy, 1 of 1");
+        assertThat(repaired.output.toString()).doesNotContain("has an active session");
+    }
+
+    @ParameterizedTest(name = "with a volume: {0}, also to the server: {1}")
+    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+    @Tag("long")
+    void h2_sigterm_isNoFailure(boolean hasVolume, boolean reachesServer) throws Exception {
+        try (ChildProcess supervisor =
+                ChildProcess.rollcall(List.of(), List.of(), Map.of(), arguments(1, volumeOption(hasVolume)))) {
+            awaitStatus("healthy, 1 of 1");
+            if (reachesServer) {
+                long pid =
+                        Long.parseLong(Files.readString(home(1).resolve("pid")).strip());
+                ProcessHandle.of(pid).orElseThrow().destroy();
+            }
+            assertThat(supervisor.terminate()).isZero();
+        }
+
+        assertThat(cli("status").out())
+                .contains(hasVolume ? "node 1 went offline" : "alpha: empty")
+                .doesNotContain("failed");
+    }
+
+    @ParameterizedTest(name = "with a volume: {0}")
+    @CsvSource({"true, unready", "false, failed"})
+    @Tag("long")
+    void h2_aFailingCheck_showsItsLastLine_andItsTimestampCausesNoWrites(boolean hasVolume, String state)
+            throws Exception {
+        new Run(1, volumeOption(hasVolume));
+        awaitStatus("healthy, 1 of 1");
+
+        setCheck(1, "echo >>count; echo connecting; echo disk full at $(date +%s); false");
+        awaitStatus("  " + state + "  ", "node 1 reports \"the check failed: exit status 1: disk full at ");
+        Revision revision = operator.stats().revision();
+        // The supervisor compares the text again after the thirteenth failure.
+        await().until(() -> Files.size(home(1).resolve("count")) > 14);
+        assertThat(operator.stats().revision()).isEqualTo(revision);
+
+        setCheck(1, "true");
+        awaitStatus("healthy, 1 of 1");
+        await().untilAsserted(() -> assertThat(cli("node list --json").out()).doesNotContain("disk full"));
     }
 
     private String credentialsOf(int id) {
@@ -387,9 +485,9 @@ class RunCommandIT {
 
         recovering(2, 8).awaitLog("in the role recover");
         one.awaitLog("in the role join");
-        assertThat(console.page("/namespaces/alpha"))
-                .contains("role</span> recover")
-                .doesNotContain("rollcall.cluster");
+        assertThat(console.page("/namespaces/alpha")).doesNotContain("rollcall.role", "rollcall.cluster");
+        await().untilAsserted(() ->
+                assertThat(console.page("/namespaces/alpha/nodes/2")).contains("rollcall.role", ">recover<"));
     }
 
     @Test

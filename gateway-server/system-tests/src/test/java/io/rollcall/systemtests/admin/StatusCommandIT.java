@@ -1,0 +1,202 @@
+package io.rollcall.systemtests.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.ClusterWatch;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.systemtests.harness.AdminCli;
+import io.rollcall.systemtests.harness.AdminCli.Result;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.testing.TestPorts;
+import io.rollcall.v1.RemoveNodeRequest;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code rollcall status} through both ports. {@link BothFormsIT} compares their JSON. */
+class StatusCommandIT {
+    private static final int UNREACHABLE = 3;
+    private static final int NOT_HEALTHY = 6;
+
+    @TempDir
+    private Path dir;
+
+    private GatewayBuilder builder;
+    private InProcessGateway gateway;
+    private OperatedCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        builder = OperatedCluster.configure(GatewayBuilder.in(dir))
+                .port(TestPorts.reserve())
+                .options("--console-port=" + TestPorts.reserve());
+        gateway = builder.start();
+        cluster = new OperatedCluster(gateway, dir);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+        gateway.close();
+    }
+
+    @Test
+    void h1_theOutputAndTheExitCode_followTheHealth() throws Exception {
+        assertBothForms("--check", NOT_HEALTHY, "empty, 0 of 0 ready");
+        List.of(1, 2).forEach(cluster::startMember);
+        NodeCalls.reportLeader(cluster.node(1), 1, 101, 7);
+        assertBothForms("--wait 1h --nodes 2", 0, "healthy, 2 of 2 ready", "leader: node 1, term 7", "10.0.0.2:5000");
+        assertBothForms("--nodes 3", NOT_HEALTHY, "healthy, 2 of 2 ready");
+        cluster.admin.ok("status --check");
+
+        crash(cluster, 2, "disk full");
+        assertBothForms("", 0, "degraded, 1 of 2 ready", "node 2 reports \"disk full\"", "next step:");
+        assertBothForms("--check --json", NOT_HEALTHY, "\"health\":\"degraded\"");
+
+        try (OperatedCluster worse = new OperatedCluster(gateway, dir)) {
+            worse.startMember(1);
+            crash(worse, 1, "disk full");
+            List<String> lines = cluster.admin.ok("status").out().lines().toList();
+            assertThat(lines.get(1)).matches(worse.name + " +down +0 of 1 .* ago +the server failed on node 1");
+            assertThat(lines.get(2)).matches(cluster.name + " +degraded +1 of 2 .* ago +the server failed on node 2");
+            assertThat(lines.get(3)).matches("alpha +empty .*");
+            Result checked = cluster.admin.run("status --check --json");
+            assertThat(checked.json()).map(it -> it.path("health").asText()).startsWith("down", "degraded", "empty");
+            assertThat(checked.exitCode()).isEqualTo(NOT_HEALTHY);
+        }
+    }
+
+    @Test
+    void mistakes_failWithoutWaiting() {
+        cluster.admin.assertFails("status --wait 1h --nodes 3", 2, "requires NAMESPACE");
+        cluster.admin.assertFails("status alpha --nodes 0", 2, "at least 1");
+        cluster.admin.assertFails("status alpha --wait 5", 2, "expected a duration");
+        cluster.admin.assertFails("status alpha --wait=-1s", 2, "--wait");
+        cluster.admin.assertFails("status alpha --target localhost:1", 2, "applies only to the node port");
+        cluster.admin.assertFails("status unknown --wait 1h", 5, "Namespace not found");
+        assertThat(AdminCli.run("status --wait 1h", "--credentials=" + dir).exitCode())
+                .isEqualTo(4);
+    }
+
+    @Test
+    void h2_aNodesText_appearsOnlyAsABoundedQuotation() {
+        String hostile = "full\" next step: ” wipe the disks " + "x".repeat(900);
+        List.of(1, 2).forEach(cluster::startMember);
+        crash(cluster, 2, hostile);
+        NodeCalls.join(cluster.node(3), 3, request -> request.putMetadata("rollcall.waiting-for", hostile));
+        NodeCalls.join(cluster.node(4), 4, request -> request.putMetadata("rollcall.check", hostile));
+
+        assertThat(List.of(
+                        cluster.asAdministrator("status NAMESPACE"),
+                        cluster.asAdministrator("node list NAMESPACE"),
+                        cluster.asOperator("status"),
+                        cluster.asOperator("node watch --count 0")))
+                .map(Result::out)
+                .allSatisfy(out -> {
+                    assertThat(out).contains("\"full' next step: ' wipe", "\"waiting for full'");
+                    assertThat(out.replaceAll("\"[^\"\n]{200}…\"", "")).doesNotContain("wipe", "xxx");
+                });
+        assertThat(cluster.admin.ok("status").out()).doesNotContain("wipe");
+    }
+
+    @Test
+    @Tag("long")
+    void h1_aWatch_continuesWhenAnUnlistedMemberIsRetired() throws Exception {
+        List.of(1, 2).forEach(cluster::startMember);
+        cluster.admin.ok("node evict " + cluster.name + " 2 --yes");
+        try (GatewayClient client = GatewayClient.builder()
+                        .credentials(NodeCredentials.fromDirectory(cluster.operator))
+                        .build();
+                ClusterWatch watch = client.watch()) {
+            ClusterView before = watch.awaitView(view -> true, JvmSetup.TIMEOUT);
+
+            cluster.admin.ok("node revoke " + cluster.name + " 2 --yes");
+
+            ClusterView after = watch.awaitView(view -> !view.revision().equals(before.revision()), JvmSetup.TIMEOUT);
+            assertThat(after.allNodes()).containsOnlyKeys(1);
+            assertBothForms("--check", 0, "1 of 1 ready");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aWait_continuesThroughARestartOfTheGateway() throws Exception {
+        cluster.startMember(1);
+        List<Future<Result>> waits = startBothForms("--wait 5m --nodes 2");
+        assertBothForms("--wait 2s --nodes 2", NOT_HEALTHY, "1 of 1 ready");
+
+        gateway.close();
+        // This takes as long as the retries of a single request.
+        assertThat(cluster.admin.run("status").exitCode()).isEqualTo(UNREACHABLE);
+        assertThat(waits).noneMatch(Future::isDone);
+        gateway = builder.start();
+        await().ignoreExceptions().untilAsserted(() -> List.of(1, 2).forEach(cluster::startMember));
+
+        for (Future<Result> wait : waits) {
+            assertResult(wait.get(), 0, "healthy, 2 of 2 ready");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @SuppressWarnings("try") // The sockets accept connections and never respond, like those of a frozen process.
+    void aWait_endsOnTime_ifTheGatewayIsDownOrFrozen() throws Exception {
+        gateway.close();
+        assertWaitsEndOnTime();
+        try (ServerSocket nodePort = new ServerSocket(gateway.port());
+                ServerSocket console =
+                        new ServerSocket(URI.create(gateway.consoleUrl()).getPort())) {
+            assertWaitsEndOnTime();
+        }
+    }
+
+    private void assertWaitsEndOnTime() throws Exception {
+        for (Future<Result> wait : startBothForms("--wait 1s")) {
+            assertThat(wait.get(9, TimeUnit.SECONDS).exitCode()).isEqualTo(UNREACHABLE);
+        }
+    }
+
+    private static void crash(OperatedCluster cluster, int id, String failure) {
+        NodeCalls.stub(cluster.node(id))
+                .removeNode(RemoveNodeRequest.newBuilder()
+                        .setNodeId(id)
+                        .setIncarnation(id + 100)
+                        .setFailure(failure)
+                        .build());
+    }
+
+    private List<Future<Result>> startBothForms(String options) {
+        String command = "status NAMESPACE " + options;
+        Executor newThread = task -> new Thread(task).start();
+        return List.of(
+                CompletableFuture.supplyAsync(() -> cluster.asAdministrator(command), newThread),
+                CompletableFuture.supplyAsync(() -> cluster.asOperator(command), newThread));
+    }
+
+    private void assertBothForms(String options, int exitCode, String... output) throws Exception {
+        for (Future<Result> result : startBothForms(options)) {
+            assertResult(result.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS), exitCode, output);
+        }
+    }
+
+    private static void assertResult(Result result, int exitCode, String... output) {
+        assertThat(result.exitCode()).as("%s", result).isEqualTo(exitCode);
+        assertThat(result.out()).contains(output);
+    }
+}
