@@ -239,7 +239,7 @@ class ClusterMember:
         self._loop.update(address, capabilities, metadata)
 
     def retire(self) -> None:
-        """Like :meth:`close`, but for a member that leaves permanently.
+        """Like :meth:`close`, but reports that the member leaves permanently.
 
         After ``close``, a member with an epoch file keeps its cluster degraded or down until it returns (H1). If the
         session has already ended, or the gateway is unreachable, an operator must retire the member instead.

@@ -409,7 +409,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but for a member that leaves permanently. After {@code close}, a member with an {@link
+     * Like {@link #close}, but the member leaves permanently. After {@code close}, a member with an {@link
      * EpochFile} keeps its cluster degraded or down until it returns (H1). If the session has already ended, or the
      * gateway is unreachable, an operator must retire the member instead.
      */
