@@ -84,7 +84,7 @@ public enum NodeAction {
         };
     }
 
-    /** Repeating a revocation deregisters a node that an interrupted attempt has left registered. */
+    /** Repeating a revocation deregisters a node that an interrupted attempt has left registered or missing. */
     private static Effect<Optional<String>> revocation(String namespace, NodeRow row) {
         return (gateway, actor, reason) -> {
             OptionalInt node = row.identity().nodeId();
@@ -96,7 +96,7 @@ public enum NodeAction {
                                 ActionRefusedException.unchanged(row.identity() + " is not enrolled in " + namespace));
                 return gateway.enrollment().revoke(actor, enrolled.identity(), reason);
             }
-            if (row.registration().isPresent()) {
+            if (row.health().isPresent()) {
                 deregister(gateway, actor, namespace, node.orElseThrow());
             }
             return Optional.empty();

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.nodes;
 
+import io.rollcall.text.Printable;
+import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Formats;
@@ -138,9 +140,11 @@ public record NodeModel(
         return now.minus(details.node().heartbeatAge()).plus(details.nodeTimeout());
     }
 
-    /** Returns the metadata ordered by key. */
+    /** Returns the metadata ordered by key. A supervisor's status is quoted, because it could pass for the gateway's own text. */
     public TreeMap<String, String> metadata() {
-        return new TreeMap<>(report.orElseThrow().node().details().metadata());
+        TreeMap<String, String> metadata = new TreeMap<>(report.orElseThrow().node().details().metadata());
+metadata.replaceAll((key, value) -> key.startsWith(SupervisorStatus.PREFIX) ? Printable.quotation(value) : value);
+return metadata;
     }
 
     public Duration until(Instant time) {

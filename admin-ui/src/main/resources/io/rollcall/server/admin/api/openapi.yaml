@@ -191,7 +191,7 @@ paths:
     get:
       operationId: getStatus
       tags: [namespaces]
-      summary: Get the state of a namespace's cluster
+      summary: Get the health and the state of a namespace's cluster
       responses:
         "200":
           description: OK
@@ -392,8 +392,9 @@ paths:
       summary: Remove stopped nodes and free their ids
       description: >-
         A node that holds a lease gets status 409 with the reason NODES_RUNNING. An enrolled node loses its key, and its
-        id can be enrolled again, even if it was revoked. This requires an administrator of the namespace. A failed node
-        with an external CA is only dropped from the list, which requires an operator.
+        id can be enrolled again, even if it was revoked. This requires an administrator of the namespace. A node with an
+        external CA keeps its credentials, and removing it requires an operator. In both cases, a missing member is
+        retired, so that the cluster's health no longer counts it.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NodeSelection"}}}
@@ -411,7 +412,7 @@ paths:
       tags: [nodes]
       summary: Lock out nodes
       description: >-
-        Closes each node's connections within five seconds, so that a running member stops. An enrolled
+        Closes each node's connections within five seconds, so that a running member stops, and retires it. An enrolled
         node's id stays blocked until it is removed. With an external CA, only the certificates with which the node is
         connected to this gateway are blocked, and a node without a connection gets status 409. Requires an
         administrator of the namespace.
@@ -666,7 +667,7 @@ components:
     nodeState:
       name: state
       in: query
-      schema: {type: string, enum: [active, suspected, failed, offline, ephemeral, outdated, expired, revoked]}
+      schema: {type: string, enum: [ready, joining, unready, suspected, failed, offline, ephemeral, outdated, expired, revoked]}
     joinTokenId: {name: id, in: path, required: true, schema: {type: string}}
     event: {name: event, in: path, required: true, schema: {type: string}}
     gatewayId: {name: id, in: path, required: true, schema: {type: string}}
@@ -899,8 +900,12 @@ components:
         message: {type: string}
     NamespaceList:
       type: object
-      required: [namespaces, unserved]
+      required: [namespaces, unserved, gateway_issues]
       properties:
+        gateway_issues:
+          type: array
+          description: The issues that concern no served namespace. Empty without a role in all namespaces.
+          items: {$ref: "#/components/schemas/Issue"}
         namespaces: {type: array, items: {$ref: "#/components/schemas/NamespaceSummary"}}
         unserved:
           type: array
@@ -925,8 +930,19 @@ components:
         gateway_uptime: {type: integer, format: int64}
     Cluster:
       type: object
-      required: [revision, epoch, bootstrap, bootstrap_policy, term, leader, conflict, nodes, issues]
+      required: [health, since, expected, software, revision, epoch, bootstrap, bootstrap_policy, term, leader, conflict,
+        nodes, issues]
       properties:
+        health:
+          type: string
+          enum: [down, degraded, unknown, forming, healthy, empty]
+          description: Unknown while this gateway's state is stale or its store is unwritable.
+        since:
+          type: [string, "null"]
+          format: date-time
+          description: When the oldest present fault began. Null unless the cluster is down or degraded.
+        expected: {type: integer, description: The number of nodes that should be ready.}
+        software: {type: string, description: "What the members run, such as etcd, or an empty string."}
         revision: {type: integer, format: int64}
         epoch: {type: integer, format: int64}
         bootstrap: {type: string, enum: [open, granted, confirmed]}
@@ -986,21 +1002,33 @@ components:
         reported_by: {type: integer}
     NodeCounts:
       type: object
-      required: [total, active, suspected, failed]
+      description: Counts the registered nodes, and the members with a disk that are missing.
+      required: [total, ready, joining, unready, suspected, failed, offline]
       properties:
         total: {type: integer}
-        active: {type: integer}
+        ready: {type: integer}
+        joining: {type: integer}
+        unready: {type: integer}
         suspected: {type: integer}
         failed: {type: integer}
+        offline: {type: integer}
     Issue:
       type: object
-      required: [severity, summary, since, consequence, remedy]
+      required: [severity, cause, summary, since, consequence, remedy, last_resort, nodes, message]
       properties:
         severity: {type: string, enum: [problem, warning]}
+        cause:
+          type: string
+          description: >-
+            The reason of the affected nodes, an alarm's type, leader_conflict, no_leader, refused, loopback_address or
+            store_unwritable.
         summary: {type: string}
         since: {type: string, format: date-time}
         consequence: {type: string}
-        remedy: {type: string}
+        remedy: {type: string, description: "The next step, which destroys nothing."}
+        last_resort: {type: string, description: "What to do if the remedy cannot work, and what that destroys. May be empty."}
+        nodes: {type: array, maxItems: 3, items: {type: integer}, description: The ids of the first affected nodes.}
+        message: {type: string, description: "The first node's own text, or an empty string. Show it only as a quotation."}
     Xds:
       type: object
       required: [streams, excluded_nodes, nacks, last_nack]
@@ -1150,7 +1178,7 @@ components:
             enroll under another id.
     History:
       type: object
-      required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, active, suspected, failed, joined, left]
+      required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, ready, not_ready, joined, left]
       properties:
         interval: {type: number, description: The time between two samples.}
         sampled_at: {type: string, format: date-time, description: The time of the last sample in each list.}
@@ -1160,9 +1188,8 @@ components:
           type: array
           items: {type: [number, "null"]}
           description: The 99th percentile of the time since each node's last heartbeat.
-        active: {type: array, items: {type: integer}}
-        suspected: {type: array, items: {type: integer}}
-        failed: {type: array, items: {type: integer}}
+        ready: {type: array, items: {type: integer}}
+        not_ready: {type: array, items: {type: integer}, description: The number of expected nodes in any other state.}
         joined: {type: array, items: {type: integer}}
         left: {type: array, items: {type: integer}}
     LeaderSpan:
@@ -1202,8 +1229,10 @@ components:
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
     Node:
       type: object
-      description: The optional fields are present while the node is registered. An offline node also has node_id.
-      required: [identity, name, status, enrollment, certificate_expires_at]
+      description: >-
+        The optional fields are present while the node is registered. Every node has node_id, and a missing member also
+        has address.
+      required: [identity, name, state, reason, message, since, enrollment, certificate_expires_at]
       properties:
         identity: {type: string, description: "For example, node/3, operator/ana or reader/prometheus."}
         name:
@@ -1219,10 +1248,27 @@ components:
         port: {type: integer}
         capabilities: {type: array, items: {type: string}}
         client_version: {type: [string, "null"], description: Null if the client did not send its Rollcall version.}
-        status:
+        state:
           type: string
-          enum: [active, suspected, failed, offline, operator, reader]
-          description: An offline node is enrolled but not registered. Operators and readers never register.
+          enum: [ready, joining, unready, suspected, failed, offline, operator, reader]
+          description: >-
+            An offline node has stopped in an orderly way, or is enrolled but not registered. Operators and readers never
+            register.
+        reason:
+          type: string
+          enum: ["", creating_the_cluster, waiting_for_the_bootstrap, starting, earlier_epoch, server_failed,
+            no_heartbeats, stopped, cannot_start, cannot_serve, rejoining, no_ready_member]
+          description: Why a registered node or a missing member is not ready. Otherwise empty.
+        message:
+          type: string
+          description: >-
+            The node's own explanation, truncated after 200 characters, or an empty string. A node can send any text, so
+            show it only as a quotation.
+        since:
+          type: [string, "null"]
+          format: date-time
+          description: The time since which the node has not been ready. Null if the reason is empty.
+        address: {type: string, description: The node's last host and port.}
         last_seen: {type: string, format: date-time}
         joined_at: {type: string, format: date-time}
         epoch: {type: integer, format: int64, description: The epoch in which the node registered.}
@@ -1232,21 +1278,8 @@ components:
         leader_claim: {oneOf: [{$ref: "#/components/schemas/ClaimView"}, {type: "null"}]}
         likely_cause:
           type: [string, "null"]
-          description: An error reason such as TOKEN_EXPIRED, if it explains why the node is not active.
-        ready: {type: boolean, description: Whether xDS and http_sd may offer the node.}
-        joining: {type: boolean, description: Whether the node registered as joining and has not reported ready yet.}
+          description: An error reason such as TOKEN_EXPIRED, if it explains why the node sends no heartbeats.
         leader_eligible: {type: boolean}
-        waiting: {oneOf: [{$ref: "#/components/schemas/Waiting"}, {type: "null"}]}
-    Waiting:
-      description: The step that a node has to complete before it takes part in the current cluster.
-      type: object
-      required: [reason, summary, advice]
-      properties:
-        reason:
-          type: string
-          enum: [creating_cluster, bootstrap_pending, joining, unready, server_stopped, members_suspected, no_ready_member, earlier_epoch]
-        summary: {type: string}
-        advice: {type: string}
     ClaimView:
       description: A node's last report of the leader.
       type: object
@@ -1266,7 +1299,6 @@ components:
       required: [namespace]
       properties:
         namespace: {type: string}
-        status_since: {type: string, format: date-time}
         heartbeat_age: {type: number}
         revision: {type: integer, format: int64}
         incarnation: {type: string, description: An unsigned 64-bit number.}

@@ -92,8 +92,8 @@ class NodeSelectionTest {
                         Map.of("note", "=1+1\n\"quoted\""))))
                 .collect(Collectors.joining());
         assertThat(csv)
-                .startsWith("node_id,status,leader,")
-                .contains("1,active,false,false,\"'=HYPERLINK(\"\"x\"\")\",5000,\"[\"\"a,b\"\"]\","
+                .startsWith("node_id,state,leader,")
+                .contains("1,ready,false,false,\"'=HYPERLINK(\"\"x\"\")\",5000,\"[\"\"a,b\"\"]\","
                         + "\"{\"\"note\"\":\"\"=1+1\\n\\\"\"quoted\\\"\"\"\"}\",")
                 .endsWith("\r\n");
     }

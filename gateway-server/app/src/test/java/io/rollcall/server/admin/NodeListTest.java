@@ -1,5 +1,12 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.RegisterNode;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -77,13 +84,47 @@ class NodeListTest extends GatewayConsoleTest {
         assertThat(admin.get("/namespaces/alpha").body())
                 .containsSubsequence("3 offline", "host-1", "10.0.0.1:50051", "enrolled", "host-10", "ephemeral");
         assertThat(admin.get("/api/v1/namespaces/alpha/nodes.csv").body())
-                .contains("\n2,offline,,,,,,,,,,,,,node/2,host-2,enrolled\r");
+                .contains("\n2,offline,,,,,,,,,,,,node/2,host-2,enrolled\r");
         assertThat(admin.get("/search?q=alpha/host").headers().firstValue("Location"))
                 .hasValue("/namespaces/alpha?text=host");
         assertThat(admin.get("/namespaces/alpha/join-tokens?text=FLEET").body())
                 .contains("Spot &lt;fleet&gt;", "ephemeral")
                 .doesNotContain(token.id());
     }
+
+@Test
+void theMap_theLeaderHistory_andIssues_nameMachines_butNotALaterOwnerOfTheId() {
+fixture.join("alpha", TestNode.failed(2));
+assertThat(admin.get("/").body()).contains("\"names\":{\"1\":\"host-1\",\"2\":\"host-2\"}", "node 1 (host-1), term 1", "node 2 (host-2) stopped sending heartbeats");
+assertThat(admin.get("/namespaces/alpha").body()).contains("<title>node 2 (host-2), failed", "node 1 (host-1)</a>");
+
+enrollment.enroll(token, "node/1", Duration.ZERO);
+assertThat(admin.get("/").body()).contains("node 1, term 1").doesNotContain("(host-1), term 1");
+}
+
+@Test
+void theList_showsWhatAClusterRuns_andLeavesInternalMetadataToTheNodesPage() {
+Map<String, String> metadata = Map.of("rollcall.role", "join", "ratis.group", "g1", "pekko.zone", "north");
+NodeDetails details = new NodeDetails("10.0.0.1", 5000, List.of("ratis"), metadata);
+fixture.join("files", new TestNode(1, details, NodeRole.MEMBER, true, false));
+
+assertThat(admin.get("/namespaces/files").body()).contains("data-testid=\"software\">Ratis<", "pekko.zone").doesNotContain("rollcall.role", "ratis.group");
+assertThat(admin.get("/namespaces/files/nodes/1").body()).contains(metadata.keySet());
+}
+
+@Test
+void h1_aRevocation_retiresAMissingMember_evenIfAnEarlierAttemptWasInterrupted() throws IOException {
+NamespaceRegistry alpha = fixture.gateway.registry.of(new NamespaceName("alpha"));
+for (int id = 2; id <= 3; id++) {
+alpha.submit(new RegisterNode(NodeId.of(id), TestNode.node(id).details(), 7, 1, Registrations.UNBOUNDED, Instant.now(), NodeRole.MEMBER, BootstrapPolicy.ONCE, TestSettings.TIMING, true, true)).join();
+}
+assertThat(post("alpha/evict", "2", "3")).startsWith("200");
+enrollment.put(enrollment.enroll(token, "node/3", Duration.ZERO).revoked(new Revocation("ana", Instant.now(), "stolen")));
+assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 4 ready");
+
+assertThat(post("alpha/revoke", "2", "3")).startsWith("200");
+assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 2 ready");
+}
 
     @Test
     void aSelection_isRevokedAndRemoved_withOneAuditRecordPerNode() throws IOException {
@@ -92,7 +133,7 @@ class NodeListTest extends GatewayConsoleTest {
         assertThat(post("alpha/revoke", "1")).startsWith("200").contains(token.id());
         assertThat(post("alpha/revoke", "1", "2", "node/2")).startsWith("200").containsOnlyOnce("\"node/2\"");
         assertThat(listed("?state=revoked")).containsExactly("node/1", "node/2");
-        assertThat(listed("?state=active")).containsExactly("node/9");
+        assertThat(listed("?state=ready")).containsExactly("node/9");
 
         assertThat(admin.get("/namespaces/alpha/remove-nodes?node=2&node=3").body())
                 .contains("unblocks the ID of node/2 (host-2).", "Its ID becomes free");
@@ -173,7 +214,7 @@ class NodeListTest extends GatewayConsoleTest {
         assertThat(post("alpha/remove", "2", "3"))
                 .startsWith("409")
                 .contains("succeeded for node/2", "node/3 holds a lease");
-        assertThat(listed("?state=active&text=host-3")).containsExactly("node/3");
+        assertThat(listed("?state=ready&text=host-3")).containsExactly("node/3");
         assertThat(admin.get("/namespaces/alpha/remove-nodes?node=3").body()).contains("Stop it or revoke it first");
     }
 

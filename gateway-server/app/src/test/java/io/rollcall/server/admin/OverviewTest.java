@@ -46,9 +46,9 @@ class OverviewTest extends GatewayConsoleTest {
         JsonNode map = map();
         assertThat(map.get("cells").asInt()).isEqualTo(7);
         assertThat(map.get("groups").get(0).toString())
-                .isEqualTo("{\"name\":\"sick\",\"nodes\":4,\"cells\":\"+11af2+6a\"}");
+                .isEqualTo("{\"name\":\"sick\",\"health\":\"degraded\",\"ready\":2,\"expected\":4,\"cells\":\"+11rf2+6r\",\"names\":{}}");
         assertThat(map.get("groups").get(1).toString())
-                .isEqualTo("{\"name\":\"calm\",\"nodes\":3,\"cells\":\"+1Aa2\"}");
+                .isEqualTo("{\"name\":\"calm\",\"health\":\"healthy\",\"ready\":3,\"expected\":3,\"cells\":\"+1Rr2\",\"names\":{}}");
         assertThat(map.get("groups")).hasSize(2);
     }
 
@@ -99,7 +99,7 @@ class OverviewTest extends GatewayConsoleTest {
     }
 
     @Test
-    void issues_areSortedByImpact_andExplainedOnce() {
+    void issues_areSortedBySeverityAndAge_andASharedCauseIsListedOnce() {
         fixture.register("small", 1, nodes(2, 1));
         fixture.join("small", failed(20));
         fixture.register("large", 1, nodes(9, 1));
@@ -115,14 +115,14 @@ class OverviewTest extends GatewayConsoleTest {
 
         assertThat(page)
                 .containsSubsequence(
-                        "2 namespaces</a>: changes cannot be stored",
+                        "2 namespaces</a>", "changes cannot be stored",
                         "gateway: few file descriptors left",
-                        "large</a>: 2 nodes failed",
-                        "small</a>: 1 node failed");
+                        "large</a>", "9 of 11 ready", "nodes 20 and 21 stopped sending heartbeats",
+                        "small</a>", "2 of 3 ready", "node 20 stopped sending heartbeats");
         assertThat(page.split("its consequence", -1))
                 .as("two explanations split the page into three pieces")
                 .hasSize(3);
-        assertThat(page).contains("2 with a problem").doesNotContain("No issues.");
+        assertThat(page).contains("2 degraded").doesNotContain("No issues.");
     }
 
     /** A gossip cluster never has a leader, so the overview must not count it as "without a leader". */
@@ -130,7 +130,7 @@ class OverviewTest extends GatewayConsoleTest {
     void namespaceThatNeverHadALeader_isNotReportedAsAProblem() {
         fixture.register("gossip", 0, List.of(TestNode.node(1), TestNode.node(2)));
         assertThat(browser.get("/").body())
-                .contains("All healthy", "No issues.")
+                .contains("1 healthy", "No issues.")
                 .doesNotContain("without a leader", "Leader history, last");
     }
 
@@ -171,14 +171,14 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.register("beta", 1, nodes(20, 1));
         fixture.gateway.sample(2);
         assertThat(browser.get("/").body())
-                .doesNotContain("suspected or failed")
+                .doesNotContain("not ready")
                 .contains("data-testid=\"nodes\">50<", "ms</span>", "Renew it soon", "of 64 MiB")
                 .containsPattern("<p class=\"big num\">[0-9.]+ <span class=\"unit\">/s");
         fixture.advanceTime(Duration.ofDays(3));
         signIn();
         fixture.join("alpha", failed(31));
         fixture.gateway.sample(1);
-        assertThat(browser.get("/").body()).contains(">Expired<", "Peak: 1 suspected or failed");
+        assertThat(browser.get("/").body()).contains(">Expired<", "Peak: 1 not ready");
     }
 
     @Test
@@ -190,8 +190,8 @@ class OverviewTest extends GatewayConsoleTest {
         JsonNode history = new ObjectMapper()
                 .readTree(browser.get("/api/v1/namespaces/alpha/history").body());
         assertThat(history.get("interval").asDouble()).isEqualTo(10);
-        assertThat(history.get("active")).hasSize(360);
-        assertThat(history.get("active").get(359).asInt()).isEqualTo(10);
+        assertThat(history.get("ready")).hasSize(360);
+        assertThat(history.get("ready").get(359).asInt()).isEqualTo(10);
         assertThat(history.get("heartbeat_age").get(205).asDouble()).isEqualTo(4.1);
         assertThat(history.get("left").size()).isEqualTo(360);
         assertThat(Instant.parse(history.get("sampled_at").asText())).isBeforeOrEqualTo(Instant.now());

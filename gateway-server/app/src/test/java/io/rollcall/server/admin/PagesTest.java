@@ -66,7 +66,7 @@ class PagesTest extends GatewayConsoleTest {
         fixture.raiseAlarm("the new certificate cannot be used");
 
         assertThat(browser.get("/").body())
-                .contains("<p class=\"summary\">gateway: the new certificate cannot be used</p>", "its remedy")
+                .contains("<span class=\"summary\">gateway: the new certificate cannot be used</span>", "its remedy")
                 .contains("data-testid=\"alerts\">1</span>");
     }
 
@@ -77,7 +77,7 @@ class PagesTest extends GatewayConsoleTest {
         fixture.register("alpha", 18_204, List.of(TestNode.leader(1)));
         String page = browser.get("/namespaces/alpha").body();
 
-        assertThat(page).contains("data-node-id=\"1\" data-state=\"active\" data-leader=\"true\"");
+        assertThat(page).contains("data-node-id=\"1\" data-state=\"ready\" data-leader=\"true\"");
         assertThat(page).contains("data-node-id=\"2\" data-state=\"suspected\" data-leader=\"false\"");
         assertThat(page).contains("data-node-id=\"3\" data-state=\"failed\"");
         assertThat(page).contains("data-testid=\"leader\" data-leader=\"1\"", "Term 18\u202f204");
@@ -306,7 +306,7 @@ class PagesTest extends GatewayConsoleTest {
         JsonNode node = json("/api/v1/namespaces/alpha/nodes").get("nodes").get(1);
         assertThat(node.get("node_id").asInt()).isEqualTo(2);
         assertThat(node.get("host").asText()).isEqualTo("10.0.0.2");
-        assertThat(node.get("status").asText()).isEqualTo("suspected");
+        assertThat(node.get("state").asText()).isEqualTo("suspected");
         assertThat(json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asDouble())
                 .isEqualTo(12.0);
         assertThat(Instant.parse(node.get("last_seen").asText())).isBefore(Instant.now());

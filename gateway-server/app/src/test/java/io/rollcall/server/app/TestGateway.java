@@ -1,5 +1,6 @@
 package io.rollcall.server.app;
 
+import io.rollcall.server.access.auth.LastRefusals;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.backend.NamespaceAttention;
@@ -123,14 +124,13 @@ public final class TestGateway implements AutoCloseable {
         Runnable hook = onSummary;
         if (hook != null
                 && StackWalker.getInstance()
-                        .walk(frames -> frames.anyMatch(
-                                frame -> frame.getClassName().equals(NamespaceAttention.class.getName())))) {
+                        .walk(frames -> frames.map(StackWalker.StackFrame::getClassName).takeWhile(name -> !name.equals(LastRefusals.class.getName())).anyMatch(NamespaceAttention.class.getName()::equals))) {
             hook.run();
         }
         return (stoppedAt == null ? Instant.now() : stoppedAt).plus(offset);
     }
 
-    /** Runs {@code hook} whenever the console summarizes a namespace, for which it reads the clock once. */
+    /** Runs {@code hook} whenever the console summarizes a namespace, for which it reads the clock once outside the refusals. */
     public void onSummary(Runnable hook) {
         onSummary = hook;
     }

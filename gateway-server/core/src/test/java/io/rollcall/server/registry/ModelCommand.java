@@ -82,7 +82,7 @@ interface ModelCommand {
 
         @Override
         public String runOn(RegistryModel model, long now) {
-            return model.ready(node, incarnation, epoch, bootstrapped, isUnready);
+            return model.ready(node, incarnation, epoch, bootstrapped, isUnready, now);
         }
     }
 

@@ -186,7 +186,7 @@ final class RegistryModel {
         isConfirmed = true;
     }
 
-    String ready(int node, long incarnation, long reportedEpoch, boolean bootstrapped, boolean isUnready) {
+    String ready(int node, long incarnation, long reportedEpoch, boolean bootstrapped, boolean isUnready, long now) {
         Entry entry = live(node);
         if (entry == null || entry.session.incarnation != incarnation) {
             return "SESSION_ENDED";
@@ -204,7 +204,10 @@ final class RegistryModel {
             return "BOOTSTRAP_PENDING";
         }
         entry.isJoining = false;
-        entry.isUnready = isUnready;
+        if (entry.isUnready != isUnready && entry.status.equals("active")) {
+entry.statusSince = now;
+}
+entry.isUnready = isUnready;
         if (isUnready) {
             vacate(entry.session);
         }

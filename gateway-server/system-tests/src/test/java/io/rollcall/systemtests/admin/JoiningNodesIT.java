@@ -55,10 +55,10 @@ class JoiningNodesIT {
             NodeCalls.join(two, 2, UnaryOperator.identity());
             NodeCalls.join(three, 3, request -> request.setJoining(false));
             NodeCalls.join(three, 3, request -> request.setJoining(false).putMetadata("round", "2"));
-            assertWaits("creating_cluster", "bootstrap_pending", "bootstrap_pending", "");
+            assertWaits("creating_the_cluster", "waiting_for_the_bootstrap", "waiting_for_the_bootstrap", "");
             assertThat(cli("node", "list"))
-                    .containsPattern("2 +joining +active .* waiting for bootstrap node 1")
-                    .containsPattern("4 +ineligible +active");
+                    .containsPattern("2 +- +joining .* waiting for the bootstrap")
+                    .containsPattern("4 +ineligible +ready");
             assertThat(cli("status")).containsPattern("bootstrap policy +once");
             assertThat(api.ok("GET /namespaces/alpha").get("issues")).isEmpty();
 
@@ -66,11 +66,11 @@ class JoiningNodesIT {
             CompletableFuture<Void> watch =
                     CompletableFuture.runAsync(() -> run(watched, "node", "watch", "--count=6"));
             await().untilAsserted(() ->
-                    assertThat(watched.toString()).containsPattern("node 1 active .*: creating the cluster"));
+                    assertThat(watched.toString()).containsPattern("node 1 joining at"));
             NodeCalls.reportReady(one, 1, 1);
-            assertWaits("", "joining", "", "");
-            assertLeaderMissing(0);
-            await().untilAsserted(() -> assertThat(watched.toString()).containsPattern("node 2 active .*: joining"));
+            assertWaits("", "starting", "", "");
+            assertLeaderMissing(false);
+            await().untilAsserted(() -> assertThat(watched.toString()).containsPattern("node 1 ready at"));
 
             for (int round = 0; round < 2; round++) {
                 NodeCalls.reportItself(one, 1);
@@ -86,15 +86,20 @@ class JoiningNodesIT {
             await().until(() ->
                     api.ok("GET /namespaces/alpha").at("/nodes/suspected").asInt() == 4
                             && !issues().contains(conflict));
-            assertWaits("", "members_suspected", "", "");
-            assertThat(issues()).contains("4 of 4 nodes are suspected", "waiting for a ready member");
+            assertWaits("no_heartbeats", "no_heartbeats", "no_heartbeats", "no_heartbeats");
+assertThat(issues()).contains("4 nodes stopped sending heartbeats");
+resume(two, 2);
+resume(client, 4);
+assertWaits("no_heartbeats", "no_ready_member", "no_heartbeats", "");
+assertThat(issues()).contains("waiting for a ready member");
             assertThat(api.ok("GET /namespaces/alpha/nodes/3")
                             .at("/leader_claim/superseded")
                             .asBoolean())
                     .isTrue();
 
-            NodeCalls.reportLeader(one, 1, 101, 7);
-            assertLeaderMissing(0);
+            resume(one, 1);
+NodeCalls.reportLeader(one, 1, 101, 7);
+            assertLeaderMissing(false);
             NodeCalls.stub(one)
                     .reportReady(ReportReadyRequest.newBuilder()
                             .setNodeId(1)
@@ -102,20 +107,17 @@ class JoiningNodesIT {
                             .setEpoch(1)
                             .setUnready(true)
                             .build());
-            assertWaits("unready", "members_suspected", "", "");
-            assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("ready").asBoolean())
-                    .isFalse();
+            assertWaits("cannot_serve", "no_ready_member", "no_heartbeats", "");
+            assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("state").asText()).isEqualTo("unready");
 
             api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
-            assertLeaderMissing(1);
+            resume(three, 3);
+assertLeaderMissing(true);
             api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['3'], 'reason': 'a test'}");
             assertWaits("no_ready_member", "");
-            assertLeaderMissing(0); // Neither a waiting node nor a listed one needs a leader.
+            assertLeaderMissing(false); // Neither a waiting node nor a listed one needs a leader.
             assertThat(issues()).contains("when-empty").containsPattern("rollcall cluster reset \\S+ --force");
-            assertThat(cli("node", "list"))
-                    .as("the CLI, which cannot know of disks")
-                    .contains("when-empty")
-                    .doesNotContain("cluster reset");
+            assertThat(cli("status")).containsSubsequence("when-empty", "--force");
 
             api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
             assertWaits("earlier_epoch", "");
@@ -138,17 +140,23 @@ class JoiningNodesIT {
     private void assertWaits(String... reasons) throws Exception {
         List<String> fromApi = new ArrayList<>();
         for (JsonNode node : api.ok("GET /namespaces/alpha/nodes").get("nodes")) {
-            fromApi.add(node.at("/waiting/reason").asText());
+            fromApi.add(node.get("reason").asText());
         }
         assertThat(fromApi).containsExactly(reasons);
         assertThat(new AdminCli.Result(0, cli("node", "list", "--json"), "").json())
-                .map(node -> node.at("/waiting/reason").asText())
+                .map(node -> node.get("reason").asText())
                 .containsExactly(reasons);
     }
 
-    private void assertLeaderMissing(int value) throws Exception {
-        assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_leader_missing{namespace=\"alpha\"} " + value);
-    }
+    private void resume(MemberChannel channel, int node) {
+NodeCalls.heartbeat(channel, node, node + 100);
+gateway.elapse(Duration.ofSeconds(1));
+await().untilAsserted(() -> assertThat(api.ok("GET /namespaces/alpha/nodes/" + node).get("state").asText()).isNotEqualTo("suspected"));
+}
+
+private void assertLeaderMissing(boolean isMissing) throws Exception {
+assertThat(issues().contains("no_leader")).as(issues()).isEqualTo(isMissing);
+}
 
     private String issues() throws Exception {
         return api.ok("GET /namespaces/alpha").get("issues").toString();

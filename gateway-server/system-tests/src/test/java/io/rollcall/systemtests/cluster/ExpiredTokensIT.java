@@ -81,10 +81,10 @@ class ExpiredTokensIT {
                 for (int node = 1; node <= 2; node++) {
                     String path = "/api/v1/namespaces/alpha/nodes/" + node;
                     await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(admin.page(path))
-                            .contains("\"status\":\"failed\"", "\"likely_cause\":\"TOKEN_EXPIRED\""));
+                            .contains("\"state\":\"failed\"", "\"likely_cause\":\"TOKEN_EXPIRED\""));
                 }
                 gateway.awaitLogged("failed; likely cause: token expired");
-                assertThat(admin.page("/api/v1/namespaces/alpha/nodes/3")).contains("\"status\":\"active\"");
+                assertThat(admin.page("/api/v1/namespaces/alpha/nodes/3")).contains("\"state\":\"ready\"");
             }
         } finally {
             timer.shutdownNow();

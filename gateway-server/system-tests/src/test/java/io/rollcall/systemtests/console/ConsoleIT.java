@@ -53,11 +53,16 @@ class ConsoleIT {
             }
 
             Locator attention = page.getByTestId("attention");
-            assertThat(attention).containsText("1 node is suspected");
+            assertThat(row(page, 1)).hasAttribute("data-state", "suspected");
+assertThat(attention.locator("summary")).containsText("waiting for node 1 to bootstrap");
+assertThat(attention.locator(".remedy")).isHidden();
+attention.locator("summary").press("Enter");
             assertThat(attention).containsText(Pattern.compile("'rollcall node evict \\S+ 1'"));
             assertThat(attention).containsText("lease expires in 10 s");
             gateway.elapse(Duration.ofSeconds(2));
             assertThat(attention).containsText("lease expires in 8 s");
+assertThat(attention.locator(".remedy")).isVisible();
+assertThat(attention.locator("summary")).isFocused();
         }
     }
 
@@ -87,13 +92,13 @@ class ConsoleIT {
 
             page.navigate(gateway.consoleUrl() + "/namespaces/alpha");
             for (int id : List.of(1, 2, 3)) {
-                assertThat(row(page, id)).hasAttribute("data-state", "active");
+                assertThat(row(page, id)).hasAttribute("data-state", "ready");
             }
             Locator leader = page.locator("tr[data-leader=true]");
             assertThat(leader).hasAttribute("data-node-id", "1");
             assertThat(page.getByTestId("leader").first()).containsText("1");
             assertThat(page.locator(".ring a:has(.elected) title"))
-                    .hasText("node 1, leader; reported leader: node 1, term 1");
+                    .hasText("node 1, ready, leader; reported leader: node 1, term 1");
             assertThat(page.getByTestId("chart-heartbeat-age")).containsText(Pattern.compile("p99\\s*\\d+.* s"));
             ConsoleBrowser.screenshot(page, "namespace-light");
 

@@ -49,10 +49,10 @@ class JoiningPagesIT {
             NodeCalls.join(client, 4, request -> request.setJoining(false).setLeaderIneligible(true));
 
             page.navigate(gateway.consoleUrl() + "/namespaces/alpha/nodes/2");
-            assertThat(page.getByTestId("waiting")).containsText("Waiting for bootstrap node 1");
+            assertThat(page.getByTestId("not-ready")).containsText("Waiting for the bootstrap");
             check("joining-node");
             page.navigate(gateway.consoleUrl() + "/namespaces/alpha");
-            assertThat(page.getByTestId("members")).containsText("3 not ready");
+            assertThat(page.getByTestId("members")).containsText("3 joining");
             assertThat(page.locator("tr[data-node-id='1']")).containsText("creating the cluster");
             assertThat(page.locator("tr[data-node-id='4']")).containsText("not leader-eligible");
             check("joining-namespace");

@@ -54,7 +54,7 @@ class LivePagesIT extends ChromiumIT {
         page.navigate(url("/namespaces"));
         page.locator("#ns-alpha").focus();
         fixture.join("alpha", TestNode.node(6));
-        assertThat(page.locator("#namespaces-list")).containsText("6 active");
+        assertThat(page.locator("#namespaces-list")).containsText("6 ready");
         assertThat(page.locator("#ns-alpha")).isFocused();
         assertThat(BROWSER.errors()).isEmpty();
     }
@@ -67,7 +67,7 @@ class LivePagesIT extends ChromiumIT {
         page.locator("#ns-alpha").evaluate("link => link.style.color = 'red'");
 
         fixture.join("alpha", TestNode.node(2));
-        assertThat(page.locator("#namespaces-list")).containsText("2 active");
+        assertThat(page.locator("#namespaces-list")).containsText("2 ready");
         assertThat(BROWSER.errors()).isEmpty();
     }
 

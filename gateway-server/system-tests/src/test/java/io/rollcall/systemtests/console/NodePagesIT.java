@@ -43,9 +43,9 @@ class NodePagesIT extends ChromiumIT {
         fixture.register("vision-train", 68, SampleNodes.mixed(11, 6));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
         page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
-        page.locator("#filter-state").selectOption("active");
+        page.locator("#filter-state").selectOption("ready");
         Locator link = page.locator("#api a");
-        assertThat(link).hasText("/api/v1/namespaces/vision-train/nodes?state=active");
+        assertThat(link).hasText("/api/v1/namespaces/vision-train/nodes?state=ready");
         assertThat(link).isHidden();
 
         page.locator("#api summary").press("Enter");

@@ -33,17 +33,17 @@ class OverviewIT extends ChromiumIT {
         fixture.register("beta", 3, nodes(11, 10, 0));
         Page page = open(ColorScheme.LIGHT, 1440, "/");
         Locator beta = page.locator("#fleet li[data-namespace=beta]");
-        assertThat(beta).containsText("10 active; has a leader");
+        assertThat(beta).containsText("10 ready; has a leader");
         page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement = true");
 
         fixture.join("beta", TestNode.failed(20));
-        assertThat(beta).containsText("9 active, 1 failed");
+        assertThat(beta).containsText("9 ready, 1 failed");
         assertThat(page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement"))
                 .isEqualTo(true);
 
         // At this node count, each node's cell in the grid is 7 pixels wide, so x = 10 is in the second cell (node 12).
         beta.locator("canvas").hover(new Locator.HoverOptions().setPosition(10, 3));
-        assertThat(page.getByTestId("fleet-at")).hasText("node 12 of beta: active");
+        assertThat(page.getByTestId("fleet-at")).hasText("node 12 of beta: ready");
         beta.locator("canvas").click(new Locator.ClickOptions().setPosition(10, 3));
         assertThat(page).hasURL(Pattern.compile("/namespaces/beta.*"));
         assertThat(BROWSER.errors()).isEmpty();

@@ -1,5 +1,7 @@
 package io.rollcall.systemtests.harness;
 
+import io.rollcall.v1.ClusterSummary;
+import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.internal.connection.GatewayChannel;
@@ -105,6 +107,21 @@ public final class NodeCalls {
                 .map(NodeInfo::getNodeId)
                 .toList();
     }
+
+public static ClusterSummary cluster(MemberChannel channel) {
+return stub(channel).getStats(GetStatsRequest.newBuilder().setWithCluster(true).build()).getCluster();
+}
+
+/** Ends the session of a node that was registered with {@link #join}. */
+public static void leave(MemberChannel channel, int node, UnaryOperator<RemoveNodeRequest.Builder> options) {
+stub(channel).removeNode(options.apply(RemoveNodeRequest.newBuilder().setNodeId(node).setIncarnation(node + 100)).build());
+}
+
+/** Makes a node with a disk a ready member of epoch 1, as with {@link #join}. */
+public static void joinWithDisk(MemberChannel channel, int node) {
+join(channel, node, request -> request.setHasDisk(true));
+reportReady(channel, node, 1);
+}
 
     public static String bootstrapPolicy(MemberChannel channel) {
         return stub(channel).getStats(GetStatsRequest.getDefaultInstance()).getBootstrapPolicy();

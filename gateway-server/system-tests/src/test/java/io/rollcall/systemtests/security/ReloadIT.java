@@ -398,7 +398,7 @@ class ReloadIT {
             first.assertStillConnected();
             assertThat(console.page("/namespaces")).contains("data-namespace=\"gamma\"");
             assertThat(ConsoleHttp.scrape(gateway))
-                    .contains("rollcall_nodes{namespace=\"gamma\",status=\"active\"} 1.0");
+                    .contains("rollcall_nodes{namespace=\"gamma\",state=\"ready\"} 1.0");
         }
     }
 

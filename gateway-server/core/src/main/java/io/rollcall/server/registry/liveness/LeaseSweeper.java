@@ -172,14 +172,6 @@ public final class LeaseSweeper implements AutoCloseable {
                         .isPresent();
     }
 
-    /**
-     * Returns the namespace's ongoing mass failure, if any, for display in the console. In a mass failure, many nodes
-     * stop sending heartbeats at the same time (T5). May be called from any thread.
-     */
-    public Optional<MassFailure> massFailure(NamespaceName namespace) {
-        return registry.find(namespace).map(this::sweepOf).flatMap(NamespaceSweep::massFailure);
-    }
-
     /** Stops sweeping. Status changes that have not yet been submitted to the registry's writer are discarded. */
     @Override
     public void close() {

@@ -35,8 +35,7 @@ import org.slf4j.LoggerFactory;
  *       less than 20% of the live nodes, are unresponsive.
  * </ul>
  *
- * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} and {@link #mayNodesBeReconnecting} may be called
- * from any thread.
+ * <p>Sweeps run only on the sweeper thread. {@link #mayNodesBeReconnecting} may be called from any thread.
  */
 final class NamespaceSweep {
     private static final Logger log = LoggerFactory.getLogger(NamespaceSweep.class);
@@ -59,7 +58,7 @@ final class NamespaceSweep {
     private final LeaseRules rules;
     private final Clock clock;
     private final BooleanSupplier isClosed;
-    private volatile @Nullable MassFailure massFailure;
+    private boolean isMassFailure;
     private volatile @Nullable Long backlogAt;
 
     /** The number of leases without a heartbeat since a gateway was lost, or 0 once their nodes have stopped returning. */
@@ -107,10 +106,6 @@ final class NamespaceSweep {
 
     /** A node that is still listed as live although its last heartbeat is older than the node timeout. */
     private record Overdue(Node node, Lease lease, long heartbeatAge) {}
-
-    Optional<MassFailure> massFailure() {
-        return Optional.ofNullable(massFailure);
-    }
 
     /**
      * Returns a future that completes normally once the status changes from the last sweep have been committed or have
@@ -293,7 +288,7 @@ final class NamespaceSweep {
             }
         }
         updateMassFailure(unresponsive, state.liveCount(), overdue.size());
-        expire(overdue, massFailure == null ? overdue.size() : MassFailure.expiryLimit(state.liveCount()), findings);
+        expire(overdue, isMassFailure ? MassFailure.expiryLimit(state.liveCount()) : overdue.size(), findings);
         return findings;
     }
 
@@ -309,12 +304,9 @@ final class NamespaceSweep {
     }
 
     private void updateMassFailure(int unresponsive, int live, int overdue) {
-        MassFailure current = massFailure;
         boolean meetsThreshold = MassFailure.meetsThreshold(unresponsive, live);
-        if (current != null && meetsThreshold) {
-            massFailure = current.updated(unresponsive, live, overdue);
-        } else if (current != null) {
-            massFailure = null;
+        if (isMassFailure && !meetsThreshold) {
+isMassFailure = false;
             log.atInfo()
                     .addKeyValue("namespace", namespace.name())
                     .log(
@@ -322,8 +314,8 @@ final class NamespaceSweep {
                             namespace.name(),
                             unresponsive,
                             live);
-        } else if (meetsThreshold && overdue > 0) {
-            massFailure = new MassFailure(clock.instant(), unresponsive, live, overdue);
+        } else if (!isMassFailure && meetsThreshold && overdue > 0) {
+isMassFailure = true;
             log.atWarn()
                     .addKeyValue("namespace", namespace.name())
                     .log(

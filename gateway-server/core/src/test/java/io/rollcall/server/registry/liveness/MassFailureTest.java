@@ -71,15 +71,10 @@ class MassFailureTest {
     @Test
     void t5_twelveOfFortyNodes_areSuspected_andExpireOnePerSweep_untilBelowTheThreshold() {
         runSeconds(60, 13);
-        assertThat(sweeper.massFailure(ALPHA)).isEmpty();
+        assertThat(failed()).isZero();
         runSeconds(1, 13);
         assertThat(failed()).isEqualTo(1);
         assertThat(alpha().suspected()).isEqualTo(11);
-        assertThat(sweeper.massFailure(ALPHA)).hasValueSatisfying(failure -> {
-            assertThat(failure.unresponsive()).isEqualTo(12);
-            assertThat(failure.total()).isEqualTo(40);
-            assertThat(failure.overdue()).isEqualTo(12);
-        });
         for (int expired = 2; expired <= 6; expired++) {
             runSeconds(1, 13);
             assertThat(failed()).isEqualTo(expired);
@@ -88,7 +83,6 @@ class MassFailureTest {
         assertThat(failed())
                 .as("the remaining 6 of 34 nodes are below 20% and expire together")
                 .isEqualTo(12);
-        assertThat(sweeper.massFailure(ALPHA)).isEmpty();
     }
 
     @Test
@@ -115,7 +109,6 @@ class MassFailureTest {
         runSeconds(1, 13);
         assertThat(failed()).isEqualTo(1);
         assertThat(registry.of(BETA).state().failed()).isEqualTo(4);
-        assertThat(sweeper.massFailure(BETA)).isEmpty();
     }
 
     @Test
@@ -124,7 +117,6 @@ class MassFailureTest {
         assertThat(failed())
                 .as("7 of 40 nodes are below 20% and expire together")
                 .isEqualTo(7);
-        assertThat(sweeper.massFailure(ALPHA)).isEmpty();
     }
 
     /**
@@ -139,8 +131,6 @@ class MassFailureTest {
                     .isTrue();
         }
         runSeconds(51, 13);
-        assertThat(sweeper.massFailure(ALPHA)).hasValueSatisfying(failure -> assertThat(failure.unresponsive())
-                .isEqualTo(12));
         assertThat(failed()).as("only one of the two overdue nodes expires").isEqualTo(1);
         assertThat(status(10)).isEqualTo("suspected");
     }
@@ -200,14 +190,6 @@ class MassFailureTest {
     void theExpiryLimit_isRoundedDown_butAtLeastOne() {
         assertThat(MassFailure.expiryLimit(0)).isEqualTo(1);
         assertThat(MassFailure.expiryLimit(299)).isEqualTo(2);
-    }
-
-    @Test
-    void anUpdate_keepsThePeakCounts_andTheCurrentOverdueCount() {
-        MassFailure first = new MassFailure(Instant.EPOCH, 12, 40, 12);
-        assertThat(first.updated(13, 39, 11)).isEqualTo(new MassFailure(Instant.EPOCH, 13, 39, 11));
-        assertThat(first.updated(12, 39, 11)).isEqualTo(new MassFailure(Instant.EPOCH, 12, 40, 11));
-        assertThat(first.updated(11, 39, 10)).isEqualTo(new MassFailure(Instant.EPOCH, 12, 40, 10));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
+import io.rollcall.server.registry.Departure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,6 +110,19 @@ class StoredFormatTest {
                         "alpha", 7, text.getBytes(StandardCharsets.UTF_8), Row.ENDED.checksum("alpha", 7, text)))
                 .containsExactly(ENDING);
     }
+
+@Test
+void h1_eachKindOfDeparture_roundTrips() throws IOException {
+for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RETIRED")) {
+Departure departure = new Departure(Departure.Kind.valueOf(kind), 2, AT, true, "10.0.0.7:5000", "etcd", "status 1");
+SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure);
+String text = "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REMOVED\",\"departure\":{\"kind\":\"" + kind
++ "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\",\"hasDisk\":true,"
++ "\"address\":\"10.0.0.7:5000\",\"software\":\"etcd\",\"failure\":\"status 1\"}}";
+assertRoundTrip(Row.ENDED, new SessionEnd[] {end}, "[" + text + "]");
+assertEntryRoundTrip(new Change.NodeRemoved(9, NodeId.of(7), Optional.of(end)), "{\"epoch\":2,\"removed\":7,\"ended\":" + text + "}");
+}
+}
 
     @Test
     void eachKindOfLogEntry_roundTrips() throws IOException {
