@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.text.Printable;
 import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.admin.page.ApiEquivalent;
@@ -20,6 +19,7 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.CertificateBlock;
+import io.rollcall.text.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -142,9 +142,11 @@ public record NodeModel(
 
     /** Returns the metadata ordered by key. A supervisor's status is quoted, because it could pass for the gateway's own text. */
     public TreeMap<String, String> metadata() {
-        TreeMap<String, String> metadata = new TreeMap<>(report.orElseThrow().node().details().metadata());
-metadata.replaceAll((key, value) -> key.startsWith(SupervisorStatus.PREFIX) ? Printable.quotation(value) : value);
-return metadata;
+        TreeMap<String, String> metadata =
+                new TreeMap<>(report.orElseThrow().node().details().metadata());
+        metadata.replaceAll(
+                (key, value) -> key.startsWith(SupervisorStatus.PREFIX) ? Printable.quotation(value) : value);
+        return metadata;
     }
 
     public Duration until(Instant time) {

@@ -1,19 +1,19 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.registry.Registrations;
-import io.rollcall.server.registry.RegisterNode;
-import io.rollcall.server.registry.NamespaceRegistry;
-import io.rollcall.server.registry.BootstrapPolicy;
-import io.rollcall.server.base.config.TestSettings;
-import io.rollcall.server.registry.NodeDetails;
-import io.rollcall.server.registry.NodeRole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.RegisterNode;
+import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -92,39 +92,60 @@ class NodeListTest extends GatewayConsoleTest {
                 .doesNotContain(token.id());
     }
 
-@Test
-void theMap_theLeaderHistory_andIssues_nameMachines_butNotALaterOwnerOfTheId() {
-fixture.join("alpha", TestNode.failed(2));
-assertThat(admin.get("/").body()).contains("\"names\":{\"1\":\"host-1\",\"2\":\"host-2\"}", "node 1 (host-1), term 1", "node 2 (host-2) stopped sending heartbeats");
-assertThat(admin.get("/namespaces/alpha").body()).contains("<title>node 2 (host-2), failed", "node 1 (host-1)</a>");
+    @Test
+    void theMap_theLeaderHistory_andIssues_nameMachines_butNotALaterOwnerOfTheId() {
+        fixture.join("alpha", TestNode.failed(2));
+        assertThat(admin.get("/").body())
+                .contains(
+                        "\"names\":{\"1\":\"host-1\",\"2\":\"host-2\"}",
+                        "node 1 (host-1), term 1",
+                        "node 2 (host-2) stopped sending heartbeats");
+        assertThat(admin.get("/namespaces/alpha").body())
+                .contains("<title>node 2 (host-2), failed", "node 1 (host-1)</a>");
 
-enrollment.enroll(token, "node/1", Duration.ZERO);
-assertThat(admin.get("/").body()).contains("node 1, term 1").doesNotContain("(host-1), term 1");
-}
+        enrollment.enroll(token, "node/1", Duration.ZERO);
+        assertThat(admin.get("/").body()).contains("node 1, term 1").doesNotContain("(host-1), term 1");
+    }
 
-@Test
-void theList_showsWhatAClusterRuns_andLeavesInternalMetadataToTheNodesPage() {
-Map<String, String> metadata = Map.of("rollcall.role", "join", "ratis.group", "g1", "pekko.zone", "north");
-NodeDetails details = new NodeDetails("10.0.0.1", 5000, List.of("ratis"), metadata);
-fixture.join("files", new TestNode(1, details, NodeRole.MEMBER, true, false));
+    @Test
+    void theList_showsWhatAClusterRuns_andLeavesInternalMetadataToTheNodesPage() {
+        Map<String, String> metadata = Map.of("rollcall.role", "join", "ratis.group", "g1", "pekko.zone", "north");
+        NodeDetails details = new NodeDetails("10.0.0.1", 5000, List.of("ratis"), metadata);
+        fixture.join("files", new TestNode(1, details, NodeRole.MEMBER, true, false));
 
-assertThat(admin.get("/namespaces/files").body()).contains("data-testid=\"software\">Ratis<", "pekko.zone").doesNotContain("rollcall.role", "ratis.group");
-assertThat(admin.get("/namespaces/files/nodes/1").body()).contains(metadata.keySet());
-}
+        assertThat(admin.get("/namespaces/files").body())
+                .contains("data-testid=\"software\">Ratis<", "pekko.zone")
+                .doesNotContain("rollcall.role", "ratis.group");
+        assertThat(admin.get("/namespaces/files/nodes/1").body()).contains(metadata.keySet());
+    }
 
-@Test
-void h1_aRevocation_retiresAMissingMember_evenIfAnEarlierAttemptWasInterrupted() throws IOException {
-NamespaceRegistry alpha = fixture.gateway.registry.of(new NamespaceName("alpha"));
-for (int id = 2; id <= 3; id++) {
-alpha.submit(new RegisterNode(NodeId.of(id), TestNode.node(id).details(), 7, 1, Registrations.UNBOUNDED, Instant.now(), NodeRole.MEMBER, BootstrapPolicy.ONCE, TestSettings.TIMING, true, true)).join();
-}
-assertThat(post("alpha/evict", "2", "3")).startsWith("200");
-enrollment.put(enrollment.enroll(token, "node/3", Duration.ZERO).revoked(new Revocation("ana", Instant.now(), "stolen")));
-assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 4 ready");
+    @Test
+    void h1_aRevocation_retiresAMissingMember_evenIfAnEarlierAttemptWasInterrupted() throws IOException {
+        NamespaceRegistry alpha = fixture.gateway.registry.of(new NamespaceName("alpha"));
+        for (int id = 2; id <= 3; id++) {
+            alpha.submit(new RegisterNode(
+                            NodeId.of(id),
+                            TestNode.node(id).details(),
+                            7,
+                            1,
+                            Registrations.UNBOUNDED,
+                            Instant.now(),
+                            NodeRole.MEMBER,
+                            BootstrapPolicy.ONCE,
+                            TestSettings.TIMING,
+                            true,
+                            true))
+                    .join();
+        }
+        assertThat(post("alpha/evict", "2", "3")).startsWith("200");
+        enrollment.put(enrollment
+                .enroll(token, "node/3", Duration.ZERO)
+                .revoked(new Revocation("ana", Instant.now(), "stolen")));
+        assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 4 ready");
 
-assertThat(post("alpha/revoke", "2", "3")).startsWith("200");
-assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 2 ready");
-}
+        assertThat(post("alpha/revoke", "2", "3")).startsWith("200");
+        assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 2 ready");
+    }
 
     @Test
     void aSelection_isRevokedAndRemoved_withOneAuditRecordPerNode() throws IOException {

@@ -137,7 +137,8 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.register("alpha", 7, nodes(3));
         HttpResponse<String> state = browser.get("/api/v1/namespaces/alpha/nodes?state=dead");
         assertThat(state.statusCode()).isEqualTo(400);
-        assertThat(state.body()).contains("state: dead (expected: ready, joining, unready, suspected, failed, offline,");
+        assertThat(state.body())
+                .contains("state: dead (expected: ready, joining, unready, suspected, failed, offline,");
         assertThat(browser.get("/namespaces/alpha?page=0").body()).contains("page: 0 (expected: 1..");
         assertThat(browser.get("/events?kind=x").statusCode()).isEqualTo(400);
     }
@@ -295,42 +296,58 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(browser.get("/namespaces/alpha/nodes/x").statusCode()).isEqualTo(404);
     }
 
-@Test
-void i1_aRefusedNodeThatIsNotListed_isAnIssue_butACertificateThatOnlyClaimsItsNameIsNot() throws IOException {
-fixture.register("alpha", 7, nodes(3));
-fixture.callWithUntrustedCertificate("alpha", 9);
-assertThat(browser.get("/connect?namespace=alpha&node=9").body()).contains("Unverified");
-assertThat(browser.get("/").body()).contains("No issues");
+    @Test
+    void i1_aRefusedNodeThatIsNotListed_isAnIssue_butACertificateThatOnlyClaimsItsNameIsNot() throws IOException {
+        fixture.register("alpha", 7, nodes(3));
+        fixture.callWithUntrustedCertificate("alpha", 9);
+        assertThat(browser.get("/connect?namespace=alpha&node=9").body()).contains("Unverified");
+        assertThat(browser.get("/").body()).contains("No issues");
 
-fixture.callWithExpiredToken("alpha", 9);
-assertThat(browser.get("/").body()).contains("the gateway refuses node 9: TOKEN_EXPIRED", "/namespaces/alpha/nodes/9").doesNotContain("No issues");
+        fixture.callWithExpiredToken("alpha", 9);
+        assertThat(browser.get("/").body())
+                .contains("the gateway refuses node 9: TOKEN_EXPIRED", "/namespaces/alpha/nodes/9")
+                .doesNotContain("No issues");
 
-fixture.connect("alpha", 9);
-assertThat(issues()).isEmpty();
-}
+        fixture.connect("alpha", 9);
+        assertThat(issues()).isEmpty();
+    }
 
-@Test
-void refusedNodes_amongOtherSilentNodes_haveTheirOwnIssueAndRemedy() throws IOException {
-fixture.join("alpha", TestNode.node(2));
-fixture.gateway.passSeconds(12);
-fixture.register("alpha", 7, List.of(TestNode.leader(1), TestNode.failed(3), TestNode.failed(4)));
-fixture.callWithExpiredToken("alpha", 1);
-fixture.callWithUntrustedCertificate("alpha", 4);
-assertThat(issues()).singleElement().asString().startsWith("no_heartbeats [2,3,4]").contains("only if it has stopped");
+    @Test
+    void refusedNodes_amongOtherSilentNodes_haveTheirOwnIssueAndRemedy() throws IOException {
+        fixture.join("alpha", TestNode.node(2));
+        fixture.gateway.passSeconds(12);
+        fixture.register("alpha", 7, List.of(TestNode.leader(1), TestNode.failed(3), TestNode.failed(4)));
+        fixture.callWithExpiredToken("alpha", 1);
+        fixture.callWithUntrustedCertificate("alpha", 4);
+        assertThat(issues())
+                .singleElement()
+                .asString()
+                .startsWith("no_heartbeats [2,3,4]")
+                .contains("only if it has stopped");
 
-fixture.callWithExpiredToken("alpha", 2);
-fixture.callWithExpiredToken("alpha", 3);
-assertThat(issues()).satisfiesExactly(
-issue -> assertThat(issue).startsWith("refused [2,3]").contains("new token").doesNotContain("network"),
-issue -> assertThat(issue).startsWith("no_heartbeats [4]").contains("network"));
+        fixture.callWithExpiredToken("alpha", 2);
+        fixture.callWithExpiredToken("alpha", 3);
+        assertThat(issues())
+                .satisfiesExactly(
+                        issue -> assertThat(issue)
+                                .startsWith("refused [2,3]")
+                                .contains("new token")
+                                .doesNotContain("network"),
+                        issue -> assertThat(issue)
+                                .startsWith("no_heartbeats [4]")
+                                .contains("network"));
 
-fixture.callWithExpiredToken("alpha", 4);
-assertThat(issues()).singleElement().asString().startsWith("refused [2,3,4]");
-}
+        fixture.callWithExpiredToken("alpha", 4);
+        assertThat(issues()).singleElement().asString().startsWith("refused [2,3,4]");
+    }
 
-private List<String> issues() throws IOException {
-return json("/api/v1/namespaces/alpha").get("issues").valueStream().map(issue -> issue.get("cause").asText() + " " + issue.get("nodes") + " " + issue.get("remedy")).toList();
-}
+    private List<String> issues() throws IOException {
+        return json("/api/v1/namespaces/alpha")
+                .get("issues")
+                .valueStream()
+                .map(issue -> issue.get("cause").asText() + " " + issue.get("nodes") + " " + issue.get("remedy"))
+                .toList();
+    }
 
     @Test
     void events_canBeFiltered_andEachHasItsOwnUrl() throws IOException {

@@ -46,9 +46,11 @@ class OverviewTest extends GatewayConsoleTest {
         JsonNode map = map();
         assertThat(map.get("cells").asInt()).isEqualTo(7);
         assertThat(map.get("groups").get(0).toString())
-                .isEqualTo("{\"name\":\"sick\",\"health\":\"degraded\",\"ready\":2,\"expected\":4,\"cells\":\"+11rf2+6r\",\"names\":{}}");
+                .isEqualTo(
+                        "{\"name\":\"sick\",\"health\":\"degraded\",\"ready\":2,\"expected\":4,\"cells\":\"+11rf2+6r\",\"names\":{}}");
         assertThat(map.get("groups").get(1).toString())
-                .isEqualTo("{\"name\":\"calm\",\"health\":\"healthy\",\"ready\":3,\"expected\":3,\"cells\":\"+1Rr2\",\"names\":{}}");
+                .isEqualTo(
+                        "{\"name\":\"calm\",\"health\":\"healthy\",\"ready\":3,\"expected\":3,\"cells\":\"+1Rr2\",\"names\":{}}");
         assertThat(map.get("groups")).hasSize(2);
     }
 
@@ -115,10 +117,15 @@ class OverviewTest extends GatewayConsoleTest {
 
         assertThat(page)
                 .containsSubsequence(
-                        "2 namespaces</a>", "changes cannot be stored",
+                        "2 namespaces</a>",
+                        "changes cannot be stored",
                         "gateway: few file descriptors left",
-                        "large</a>", "9 of 11 ready", "nodes 20 and 21 stopped sending heartbeats",
-                        "small</a>", "2 of 3 ready", "node 20 stopped sending heartbeats");
+                        "large</a>",
+                        "9 of 11 ready",
+                        "nodes 20 and 21 stopped sending heartbeats",
+                        "small</a>",
+                        "2 of 3 ready",
+                        "node 20 stopped sending heartbeats");
         assertThat(page.split("its consequence", -1))
                 .as("two explanations split the page into three pieces")
                 .hasSize(3);

@@ -1,7 +1,7 @@
 package io.rollcall.server.app;
 
-import io.rollcall.server.access.auth.LastRefusals;
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.backend.NamespaceAttention;
 import io.rollcall.server.base.alarm.Alarms;
@@ -112,8 +112,8 @@ public final class TestGateway implements AutoCloseable {
             gateway.adminListeners
                     .lastHour()
                     .sample(
-                            name -> Optional.of(
-                                    new ClusterHealth(gateway.nodes.registry().of(name).state(), true)),
+                            name -> Optional.of(new ClusterHealth(
+                                    gateway.nodes.registry().of(name).state(), true)),
                             name -> 100,
                             name -> 4_100,
                             () -> 1_700);
@@ -123,8 +123,9 @@ public final class TestGateway implements AutoCloseable {
     private Instant now() {
         Runnable hook = onSummary;
         if (hook != null
-                && StackWalker.getInstance()
-                        .walk(frames -> frames.map(StackWalker.StackFrame::getClassName).takeWhile(name -> !name.equals(LastRefusals.class.getName())).anyMatch(NamespaceAttention.class.getName()::equals))) {
+                && StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                        .takeWhile(name -> !name.equals(LastRefusals.class.getName()))
+                        .anyMatch(NamespaceAttention.class.getName()::equals))) {
             hook.run();
         }
         return (stoppedAt == null ? Instant.now() : stoppedAt).plus(offset);

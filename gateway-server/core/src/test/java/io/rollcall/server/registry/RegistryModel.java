@@ -205,9 +205,9 @@ final class RegistryModel {
         }
         entry.isJoining = false;
         if (entry.isUnready != isUnready && entry.status.equals("active")) {
-entry.statusSince = now;
-}
-entry.isUnready = isUnready;
+            entry.statusSince = now;
+        }
+        entry.isUnready = isUnready;
         if (isUnready) {
             vacate(entry.session);
         }

@@ -65,8 +65,7 @@ class JoiningNodesIT {
             StringWriter watched = new StringWriter();
             CompletableFuture<Void> watch =
                     CompletableFuture.runAsync(() -> run(watched, "node", "watch", "--count=6"));
-            await().untilAsserted(() ->
-                    assertThat(watched.toString()).containsPattern("node 1 joining at"));
+            await().untilAsserted(() -> assertThat(watched.toString()).containsPattern("node 1 joining at"));
             NodeCalls.reportReady(one, 1, 1);
             assertWaits("", "starting", "", "");
             assertLeaderMissing(false);
@@ -87,18 +86,18 @@ class JoiningNodesIT {
                     api.ok("GET /namespaces/alpha").at("/nodes/suspected").asInt() == 4
                             && !issues().contains(conflict));
             assertWaits("no_heartbeats", "no_heartbeats", "no_heartbeats", "no_heartbeats");
-assertThat(issues()).contains("4 nodes stopped sending heartbeats");
-resume(two, 2);
-resume(client, 4);
-assertWaits("no_heartbeats", "no_ready_member", "no_heartbeats", "");
-assertThat(issues()).contains("waiting for a ready member");
+            assertThat(issues()).contains("4 nodes stopped sending heartbeats");
+            resume(two, 2);
+            resume(client, 4);
+            assertWaits("no_heartbeats", "no_ready_member", "no_heartbeats", "");
+            assertThat(issues()).contains("waiting for a ready member");
             assertThat(api.ok("GET /namespaces/alpha/nodes/3")
                             .at("/leader_claim/superseded")
                             .asBoolean())
                     .isTrue();
 
             resume(one, 1);
-NodeCalls.reportLeader(one, 1, 101, 7);
+            NodeCalls.reportLeader(one, 1, 101, 7);
             assertLeaderMissing(false);
             NodeCalls.stub(one)
                     .reportReady(ReportReadyRequest.newBuilder()
@@ -108,11 +107,12 @@ NodeCalls.reportLeader(one, 1, 101, 7);
                             .setUnready(true)
                             .build());
             assertWaits("cannot_serve", "no_ready_member", "no_heartbeats", "");
-            assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("state").asText()).isEqualTo("unready");
+            assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("state").asText())
+                    .isEqualTo("unready");
 
             api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
             resume(three, 3);
-assertLeaderMissing(true);
+            assertLeaderMissing(true);
             api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['3'], 'reason': 'a test'}");
             assertWaits("no_ready_member", "");
             assertLeaderMissing(false); // Neither a waiting node nor a listed one needs a leader.
@@ -149,14 +149,17 @@ assertLeaderMissing(true);
     }
 
     private void resume(MemberChannel channel, int node) {
-NodeCalls.heartbeat(channel, node, node + 100);
-gateway.elapse(Duration.ofSeconds(1));
-await().untilAsserted(() -> assertThat(api.ok("GET /namespaces/alpha/nodes/" + node).get("state").asText()).isNotEqualTo("suspected"));
-}
+        NodeCalls.heartbeat(channel, node, node + 100);
+        gateway.elapse(Duration.ofSeconds(1));
+        await().untilAsserted(() -> assertThat(api.ok("GET /namespaces/alpha/nodes/" + node)
+                        .get("state")
+                        .asText())
+                .isNotEqualTo("suspected"));
+    }
 
-private void assertLeaderMissing(boolean isMissing) throws Exception {
-assertThat(issues().contains("no_leader")).as(issues()).isEqualTo(isMissing);
-}
+    private void assertLeaderMissing(boolean isMissing) throws Exception {
+        assertThat(issues().contains("no_leader")).as(issues()).isEqualTo(isMissing);
+    }
 
     private String issues() throws Exception {
         return api.ok("GET /namespaces/alpha").get("issues").toString();

@@ -119,7 +119,7 @@ class OpenApiIT {
     void everyOperation_matchesItsSchemas() throws Exception {
 
         fixture.register("alpha", 3, List.of(TestNode.leader(1), TestNode.node(2), TestNode.failed(3)));
-fixture.raiseAlarm("a problem of the gateway");
+        fixture.raiseAlarm("a problem of the gateway");
         fixture.raiseAlarm("a problem", "alpha");
         fixture.connect("alpha", 1);
         fixture.report("alpha", 1, 1, 4);

@@ -76,7 +76,10 @@ class AdviceIT {
 
             gateway.elapse(Duration.ofMinutes(11));
             await().untilAsserted(() -> assertThat(admin.page("/namespaces/beta"))
-                    .contains("0 of 1 ready", "node 1 stopped sending heartbeats; likely cause: certificate untrusted", "issue a certificate from a CA in the")
+                    .contains(
+                            "0 of 1 ready",
+                            "node 1 stopped sending heartbeats; likely cause: certificate untrusted",
+                            "issue a certificate from a CA in the")
                     .doesNotContain("restart the", "start a node"));
             awaitAdvice(admin, "beta", 1, "issue a certificate from a CA in the");
         }
@@ -120,8 +123,8 @@ class AdviceIT {
             NodeCalls.heartbeat(genuine, 1, 1);
             gateway.elapse(Duration.ofMinutes(3));
             awaitAdvice(admin, "alpha", 1, "stopped sending heartbeats");
-awaitPage(admin, "/connect?namespace=alpha&node=1", "check that the node is running");
-awaitPage(admin, "/namespaces/alpha/nodes/1", "check the machine and its network path");
+            awaitPage(admin, "/connect?namespace=alpha&node=1", "check that the node is running");
+            awaitPage(admin, "/namespaces/alpha/nodes/1", "check the machine and its network path");
         }
     }
 

@@ -54,15 +54,15 @@ class ConsoleIT {
 
             Locator attention = page.getByTestId("attention");
             assertThat(row(page, 1)).hasAttribute("data-state", "suspected");
-assertThat(attention.locator("summary")).containsText("waiting for node 1 to bootstrap");
-assertThat(attention.locator(".remedy")).isHidden();
-attention.locator("summary").press("Enter");
+            assertThat(attention.locator("summary")).containsText("waiting for node 1 to bootstrap");
+            assertThat(attention.locator(".remedy")).isHidden();
+            attention.locator("summary").press("Enter");
             assertThat(attention).containsText(Pattern.compile("'rollcall node evict \\S+ 1'"));
             assertThat(attention).containsText("lease expires in 10 s");
             gateway.elapse(Duration.ofSeconds(2));
             assertThat(attention).containsText("lease expires in 8 s");
-assertThat(attention.locator(".remedy")).isVisible();
-assertThat(attention.locator("summary")).isFocused();
+            assertThat(attention.locator(".remedy")).isVisible();
+            assertThat(attention.locator("summary")).isFocused();
         }
     }
 

@@ -1,11 +1,10 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.v1.ClusterSummary;
-import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.v1.ClusterSummary;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetNodesRequest;
@@ -15,6 +14,7 @@ import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
+import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
 import java.io.IOException;
@@ -108,20 +108,31 @@ public final class NodeCalls {
                 .toList();
     }
 
-public static ClusterSummary cluster(MemberChannel channel) {
-return stub(channel).getStats(GetStatsRequest.newBuilder().setWithCluster(true).build()).getCluster();
-}
+    public static ClusterSummary cluster(MemberChannel channel) {
+        return stub(channel)
+                .getStats(GetStatsRequest.newBuilder().setWithCluster(true).build())
+                .getCluster();
+    }
 
-/** Ends the session of a node that was registered with {@link #join}. */
-public static void leave(MemberChannel channel, int node, UnaryOperator<RemoveNodeRequest.Builder> options) {
-stub(channel).removeNode(options.apply(RemoveNodeRequest.newBuilder().setNodeId(node).setIncarnation(node + 100)).build());
-}
+    /** Ends the session of a node that was registered with {@link #join}. */
+    public static void leave(MemberChannel channel, int node, UnaryOperator<RemoveNodeRequest.Builder> options) {
+        stub(channel)
+                .removeNode(options.apply(
+                                RemoveNodeRequest.newBuilder().setNodeId(node).setIncarnation(node + 100))
+                        .build());
+    }
 
-/** Makes a node with a disk a ready member of epoch 1, as with {@link #join}. */
-public static void joinWithDisk(MemberChannel channel, int node) {
-join(channel, node, request -> request.setHasDisk(true));
-reportReady(channel, node, 1);
-}
+    /** Makes a node with a disk a ready member of epoch 1, as with {@link #join}. */
+    public static void joinWithDisk(MemberChannel channel, int node) {
+        join(channel, node, request -> request.setHasDisk(true));
+        stub(channel)
+                .reportReady(ReportReadyRequest.newBuilder()
+                        .setNodeId(node)
+                        .setIncarnation(node + 100)
+                        .setEpoch(1)
+                        .setHasDisk(true)
+                        .build());
+    }
 
     public static String bootstrapPolicy(MemberChannel channel) {
         return stub(channel).getStats(GetStatsRequest.getDefaultInstance()).getBootstrapPolicy();

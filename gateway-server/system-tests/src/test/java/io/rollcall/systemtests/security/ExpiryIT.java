@@ -156,7 +156,11 @@ class ExpiryIT {
                 .doesNotContainIgnoringCase("likely cause");
         assertThat(admin.page("/api/v1/namespaces/alpha/nodes/1")).contains("\"likely_cause\":\"TOKEN_EXPIRED\"");
         await().untilAsserted(() -> assertThat(admin.page("/namespaces/alpha"))
-                .contains("node 1 stopped sending heartbeats; likely cause: token expired", "node 2 stopped sending heartbeats; likely cause: certificate blocked", "node 3 stopped sending heartbeats<", "\"Likely cause\">token expired<"));
+                .contains(
+                        "node 1 stopped sending heartbeats; likely cause: token expired",
+                        "node 2 stopped sending heartbeats; likely cause: certificate blocked",
+                        "node 3 stopped sending heartbeats<",
+                        "\"Likely cause\">token expired<"));
         new AuditLines(gateway.dataDir())
                 .await("likely-cause", line -> line.path("message").asText().endsWith(failure));
         assertThat(admin.page("/events?namespace=alpha&node=1")).contains(failure);

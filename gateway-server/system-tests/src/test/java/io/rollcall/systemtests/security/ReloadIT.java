@@ -397,8 +397,7 @@ class ReloadIT {
             assertNodeQuotaExceeded(gamma.node(2), 2);
             first.assertStillConnected();
             assertThat(console.page("/namespaces")).contains("data-namespace=\"gamma\"");
-            assertThat(ConsoleHttp.scrape(gateway))
-                    .contains("rollcall_nodes{namespace=\"gamma\",state=\"ready\"} 1.0");
+            assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_nodes{namespace=\"gamma\",state=\"ready\"} 1.0");
         }
     }
 

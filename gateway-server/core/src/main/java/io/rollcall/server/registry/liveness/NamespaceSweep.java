@@ -306,7 +306,7 @@ final class NamespaceSweep {
     private void updateMassFailure(int unresponsive, int live, int overdue) {
         boolean meetsThreshold = MassFailure.meetsThreshold(unresponsive, live);
         if (isMassFailure && !meetsThreshold) {
-isMassFailure = false;
+            isMassFailure = false;
             log.atInfo()
                     .addKeyValue("namespace", namespace.name())
                     .log(
@@ -315,7 +315,7 @@ isMassFailure = false;
                             unresponsive,
                             live);
         } else if (!isMassFailure && meetsThreshold && overdue > 0) {
-isMassFailure = true;
+            isMassFailure = true;
             log.atWarn()
                     .addKeyValue("namespace", namespace.name())
                     .log(

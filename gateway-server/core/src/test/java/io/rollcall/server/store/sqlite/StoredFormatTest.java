@@ -1,6 +1,5 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.registry.Departure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
@@ -111,18 +111,23 @@ class StoredFormatTest {
                 .containsExactly(ENDING);
     }
 
-@Test
-void h1_eachKindOfDeparture_roundTrips() throws IOException {
-for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RETIRED")) {
-Departure departure = new Departure(Departure.Kind.valueOf(kind), 2, AT, true, "10.0.0.7:5000", "etcd", "status 1");
-SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure);
-String text = "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REMOVED\",\"departure\":{\"kind\":\"" + kind
-+ "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\",\"hasDisk\":true,"
-+ "\"address\":\"10.0.0.7:5000\",\"software\":\"etcd\",\"failure\":\"status 1\"}}";
-assertRoundTrip(Row.ENDED, new SessionEnd[] {end}, "[" + text + "]");
-assertEntryRoundTrip(new Change.NodeRemoved(9, NodeId.of(7), Optional.of(end)), "{\"epoch\":2,\"removed\":7,\"ended\":" + text + "}");
-}
-}
+    @Test
+    void h1_eachKindOfDeparture_roundTrips() throws IOException {
+        for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RETIRED")) {
+            Departure departure =
+                    new Departure(Departure.Kind.valueOf(kind), 2, AT, true, "10.0.0.7:5000", "etcd", "status 1");
+            SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure);
+            String text =
+                    "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REMOVED\",\"departure\":{\"kind\":\""
+                            + kind
+                            + "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\",\"hasDisk\":true,"
+                            + "\"address\":\"10.0.0.7:5000\",\"software\":\"etcd\",\"failure\":\"status 1\"}}";
+            assertRoundTrip(Row.ENDED, new SessionEnd[] {end}, "[" + text + "]");
+            assertEntryRoundTrip(
+                    new Change.NodeRemoved(9, NodeId.of(7), Optional.of(end)),
+                    "{\"epoch\":2,\"removed\":7,\"ended\":" + text + "}");
+        }
+    }
 
     @Test
     void eachKindOfLogEntry_roundTrips() throws IOException {
