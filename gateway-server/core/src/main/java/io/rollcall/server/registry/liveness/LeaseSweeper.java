@@ -12,7 +12,6 @@ import io.rollcall.server.registry.Registry;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -170,14 +169,6 @@ public final class LeaseSweeper implements AutoCloseable {
                         .map(this::sweepOf)
                         .filter(sweep -> !sweep.mayNodesBeReconnecting(promotedAt))
                         .isPresent();
-    }
-
-    /**
-     * Returns the namespace's ongoing mass failure, if any, for display in the console. In a mass failure, many nodes
-     * stop sending heartbeats at the same time (T5). May be called from any thread.
-     */
-    public Optional<MassFailure> massFailure(NamespaceName namespace) {
-        return registry.find(namespace).map(this::sweepOf).flatMap(NamespaceSweep::massFailure);
     }
 
     /** Stops sweeping. Status changes that have not yet been submitted to the registry's writer are discarded. */
