@@ -285,6 +285,46 @@ tests:
       - {expr: *firing, eval_time: 8m, exp_samples: []}
       - {expr: *firing, eval_time: 11m, exp_samples: []}
 
+  - name: a member crashes every five minutes
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
+        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210 0x3 1510 0x3 1810 0x3 2110 0x3 2410 0x3
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 43m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="orders"}'
+            value: 1
+
+  - name: a cluster that is down is scraped every third minute
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="orders", health="down"}'
+        values: 1 _ _ 1 _ _ 1
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="orders"}'
+            value: 1
+
+  - name: nodes never finish joining
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="orders", health="forming"}'
+        values: 1x70
+    promql_expr_test:
+      - {expr: *firing, eval_time: 50m, exp_samples: []}
+      - expr: *firing
+        eval_time: 65m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterStillForming", severity="warning", namespace="orders"}'
+            value: 1
+
   - name: persistent refusals are reported, unlike rare ones, bursts and port scans
     interval: 1m
     input_series:

@@ -126,7 +126,9 @@ groups:
       # A cluster in a restart loop serves for moments, which must not restart the wait.
       - alert: RollcallClusterDown
         expr: |
-          max by (job, namespace) (max_over_time(rollcall_health{job="rollcall", health="down"}[1m]))
+          max by (job, namespace) (
+            rollcall_health{job="rollcall", health="down"} or max_over_time(rollcall_health{job="rollcall", health="down"}[1m])
+          )
         for: 3m
         labels:
           severity: critical
@@ -135,9 +137,15 @@ groups:
           runbook: docs/guides/troubleshooting.md#rollcallclusterdown
 
       # The rule measures each fault by itself, so a rolling restart can take any time while no member takes eight minutes.
+      # The second term covers a slow restart loop, in which one fault keeps returning.
       - alert: RollcallClusterDegraded
         expr: |
-          max by (job, namespace) (max_over_time(rollcall_health_fault_seconds{job="rollcall"}[2m])) > 300
+          max by (job, namespace) (
+            max_over_time(rollcall_health_fault_seconds{job="rollcall"}[2m]) > 300
+            or
+            max_over_time(rollcall_health_fault_seconds{job="rollcall"}[10m]) > 600
+              and resets(rollcall_health_fault_seconds{job="rollcall"}[1h]) >= 5
+          )
           unless on (job, namespace) ALERTS{alertname="RollcallClusterDown", alertstate="firing"}
         for: 5m
         labels:
@@ -145,6 +153,15 @@ groups:
         annotations:
           summary: The cluster {{ $labels.namespace }} is degraded. Run "rollcall status {{ $labels.namespace }}".
           runbook: docs/guides/troubleshooting.md#rollcallclusterdegraded
+
+      - alert: RollcallClusterStillForming
+        expr: max by (job, namespace) (rollcall_health{job="rollcall", health="forming"})
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Nodes of {{ $labels.namespace }} have been joining for an hour.
+          runbook: docs/guides/troubleshooting.md#rollcallclusterstillforming
 
       # Handshake failures that a port scanner causes, such as certificate_missing, are not counted. Neither are
       # TOKEN_EXPIRED and CERTIFICATE_REQUIRED, with which the gateway closes streams even after a timely renewal.

@@ -31,7 +31,8 @@
     @template.part.problem(problem = model.problem().get(), now = model.now())
     @if(model.isClustered())<p class="small">Each gateway shows only its own refusals. If the node uses another one, also open this page on <a href="/gateways">that gateway</a>.</p>@endif
 </section>
-@elseif(!model.issues().isEmpty())
+@endif
+@if(!model.issues().isEmpty())
 <section class="card attention" aria-label="Needs attention" data-testid="attention">
     <ul class="issues">@for(var issue : model.issues())@template.part.issue(row = new IssueRow(issue, List.of(model.cluster())), now = model.now(), isOpen = true, hasAction = false)@endfor</ul>
 </section>

@@ -57,7 +57,11 @@ public record Diagnoses(
                         || wasActiveAfter(
                                 namespace, listed, identity.get().enrolledAt().minusMillis(1)));
         Optional<LastRefusal> refusal = unresolved(namespace, id, node);
-        return identity.flatMap(this::lostAccess)
+        // After a restore, the recorded identity can be that of the machine's predecessor.
+        boolean hasUnknownKey =
+                refusal.filter(it -> it.cause() == Reason.KEY_NOT_ENROLLED).isPresent();
+        return identity.filter(holder -> !hasUnknownKey)
+                .flatMap(this::lostAccess)
                 .or(() -> refusal.filter(LastRefusal::isVerified).map(verified -> refused(caller, verified)))
                 .or(() -> node.flatMap(listed -> likelyCause(caller)))
                 .or(() -> refusal.map(unverified -> refused(caller, unverified)))

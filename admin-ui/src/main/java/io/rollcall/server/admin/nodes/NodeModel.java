@@ -125,9 +125,11 @@ public record NodeModel(
                 .filter(issue -> issue.nodes().contains(id)
                         || issue.cause().equals(health.orElseThrow().reason().code()))
                 .toList();
-        return own.isEmpty()
-                ? all.stream().filter(issue -> !issue.nodes().isEmpty()).toList()
-                : own;
+        return (own.isEmpty() ? all : own)
+                .stream()
+                        .filter(issue ->
+                                !issue.nodes().isEmpty() && !(issue.cause().equals("refused") && problem.isPresent()))
+                        .toList();
     }
 
     public HeartbeatStrip strip() {

@@ -15,7 +15,9 @@ public final class ServiceSupervisor {
     private final LocalNode node;
     private final Recipe recipe;
     private @Nullable NodeSession session;
-    private long reportedAt;
+
+    /** A new service gets one interval to pass its first check. */
+    private long reportedAt = System.nanoTime();
 
     public ServiceSupervisor(LocalNode node, Recipe recipe) {
         this.node = node;
@@ -36,7 +38,7 @@ public final class ServiceSupervisor {
                                     ? "another process has registered as this node; give each its own credentials"
                                     : "this node was evicted or revoked");
                 }
-                if (check.health().hasPassed() && !check.isReady()) {
+                if (!check.health().failure().isEmpty()) {
                     if (session != null || System.nanoTime() - reportedAt > REPORT_INTERVAL.toNanos()) {
                         reportFailure(check.health().failure());
                     }
@@ -46,7 +48,7 @@ public final class ServiceSupervisor {
                 }
             }
         } catch (SupervisorException e) {
-            if (!Thread.currentThread().isInterrupted()) {
+            if (!Thread.currentThread().isInterrupted() && !server.hasFinished()) {
                 reportFailure(String.valueOf(e.getMessage()));
             }
             throw e;

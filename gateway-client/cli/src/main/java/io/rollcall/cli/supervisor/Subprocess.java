@@ -124,6 +124,10 @@ final class Subprocess {
         throw new IOException("it did not finish within " + Durations.format(timeout) + ", and was killed");
     }
 
+    boolean hasFinished() {
+        return !process.isAlive() && process.exitValue() == 0;
+    }
+
     ProcessHandle handle() {
         return process.toHandle();
     }

@@ -119,7 +119,7 @@ class DocumentationTest {
 
         assertThat(pages.size()).isBetween(1, MAX_PAGES);
         assertThat(pages.stream()
-.filter(page -> !page.name().startsWith("docs/reference/")) // These are looked up, not read.
+                        .filter(page -> !page.name().startsWith("docs/reference/")) // These are looked up, not read.
                         .mapToInt(page -> page.text().split("\\s+", -1).length)
                         .sum())
                 .isLessThanOrEqualTo(MAX_WORDS);

@@ -10,12 +10,20 @@ import org.jspecify.annotations.Nullable;
  * latest {@link SessionEnd}, so it outlasts {@code failed-retention} and a restart of the gateway.
  *
  * @param since the wall-clock time at which the node stopped serving, which a restart loop does not advance
+ * @param endedAt the wall-clock time at which the session ended
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
  * @param software see {@link NodeDetails#software}
  * @param failure the node's own text if the kind is {@code FAILED}, and otherwise empty
  */
 public record Departure(
-        Kind kind, long epoch, Instant since, boolean hasDisk, String address, String software, String failure) {
+        Kind kind,
+        long epoch,
+        Instant since,
+        Instant endedAt,
+        boolean hasDisk,
+        String address,
+        String software,
+        String failure) {
 
     /** A server that fails again within this time after its start is in a restart loop. */
     private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
@@ -38,26 +46,29 @@ public record Departure(
     static @Nullable Departure of(NamespaceState state, Node node, Kind kind, String failure, Instant now) {
         Bootstrap bootstrap = state.bootstrap();
         boolean isMember = node.role().isMember() && node.epoch() == bootstrap.epoch();
+        boolean isServing = node.status() == NodeStatus.ACTIVE && !node.role().isUnready();
         Optional<Departure> previous = state.endedSessions().departureOf(node.id());
-        boolean isStillMissing =
-                !isMember && previous.filter(it -> it.isMissingFrom(bootstrap)).isPresent();
-        boolean hasDisk =
-                kind != Kind.RETIRED && (isStillMissing || (isMember && bootstrap.hasDisks() && !node.isLegacy()));
+        boolean mayHaveDisk = isMember && !node.isLegacy();
+        boolean isStillMissing = !mayHaveDisk
+                && previous.filter(it -> it.isMissingFrom(bootstrap)).isPresent();
+        boolean hasDisk = kind != Kind.RETIRED && (isStillMissing || (mayHaveDisk && bootstrap.hasDisks()));
         if (!hasDisk && (kind == Kind.STOPPED || kind == Kind.RETIRED)) {
             // A member that finishes after others have failed shows that those failures did not stop the cluster.
-            boolean hasOutlivedOthers =
-                    isMember && node.status() == NodeStatus.ACTIVE && state.failed() + state.suspected() > 0;
-            return hasOutlivedOthers ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, false, "", "", "") : null;
+            boolean hasOutlivedOthers = isMember && isServing && state.failed() + state.suspected() > 0;
+            return hasOutlivedOthers
+                    ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", "", "")
+                    : previous.filter(it -> it.kind == Kind.RETIRED).orElse(null);
         }
         boolean isRestartLoop = kind == Kind.FAILED
-                && previous.filter(it -> it.kind == Kind.FAILED).isPresent()
+                && previous.filter(it -> it.isFailureBefore(node)).isPresent()
                 && node.joinedAt().plus(MIN_STABLE_RUN).isAfter(now);
-        Instant since = node.status() == NodeStatus.ACTIVE && !node.role().isUnready() ? now : node.statusSince();
+        Instant since = isServing ? now : node.statusSince();
         if (isStillMissing || isRestartLoop) {
             since = previous.orElseThrow().since;
         }
         NodeDetails details = node.details();
-        return new Departure(kind, bootstrap.epoch(), since, hasDisk, details.address(), details.software(), failure);
+        return new Departure(
+                kind, bootstrap.epoch(), since, now, hasDisk, details.address(), details.software(), failure);
     }
 
     /** Returns whether the cluster waits for this node until it is a member again, or an operator retires it. */
@@ -65,9 +76,16 @@ public record Departure(
         return hasDisk && epoch == bootstrap.epoch();
     }
 
+    /** Returns whether the node's session is the restart after this failure, rather than a later use of its ID. */
+    public boolean isFailureBefore(Node node) {
+        return kind == Kind.FAILED
+                && (!hasDisk || epoch == node.epoch())
+                && endedAt.plus(MIN_STABLE_RUN).isAfter(node.joinedAt());
+    }
+
     /** Returns the record of the stopped node that is about to form the cluster again in a new epoch (S4). */
     Departure recoveringIn(long newEpoch) {
-        return new Departure(Kind.STOPPED, newEpoch, since, true, address, software, "");
+        return new Departure(Kind.STOPPED, newEpoch, since, endedAt, true, address, software, "");
     }
 
     int estimatedBytes() {

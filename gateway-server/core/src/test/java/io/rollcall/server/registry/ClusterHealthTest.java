@@ -80,6 +80,18 @@ class ClusterHealthTest {
             memory 3, expire 1 2 3, service 9                       | down 1/4     | no_heartbeats
             memory 3, stop 1 2 3, join 4                            | down 0/1     | no_ready_member
             memory 3, expire 1 2 3, reset 1, join 4, ready 4        | healthy 1/1  |
+            etcd 3, crash 1 2 3, reset 1, join 1                    | forming 0/1  |
+            etcd 3, crash 1, join 1, crash 1, stop 2 3, reset 1     | empty 0/0    |
+            join 1, crash 1, wait 900, join 1                       | forming 0/1  |
+            etcd 5, stop 5, unready 1 2 3 4                         | down 0/5     | stopped cannot_serve
+            etcd 3, stop 1 2 3, join 1 2                            | down 0/3     | stopped
+            ratis 3, stop 3, withdraw 1, wait 90                    | down 2/3     | stopped no_leader
+            ratis 3, stop 1, wait 90                                | degraded 2/3 | stopped no_leader
+            ratis 3, expire 1, wait 90                              | degraded 2/3 | no_heartbeats
+            ratis 3, join 4, expire 4, withdraw 1                   | down 3/4     | no_heartbeats no_leader
+            etcd 3, crash 3, legacy 3, stop 3                       | degraded 2/3 | stopped
+            memory 3, unready 3, expire 1 2, stop 3                 | down 0/2     | no_heartbeats
+            memory 2, expire 2, stop 1, join 1, stop 1              | empty 0/0    |
             legacy 1                                                | healthy 1/1  |
             legacy 1 2, expire 1, forget 1                          | healthy 1/1  |
             service 1 2, crash 1                                    | degraded 1/2 | server_failed
@@ -203,7 +215,10 @@ class ClusterHealthTest {
             case "wait" -> alpha.now = alpha.now.plusSeconds(node);
             case "join" -> register(node, NodeRole.JOINING);
             case "service" -> register(node, NodeRole.INELIGIBLE);
-            case "legacy" -> alpha.register(node, 0);
+            case "legacy" -> {
+                sessions.remove(node);
+                alpha.register(node, 0);
+            }
             case "ready" -> alpha.ready(node, session, epoch, false);
             case "unready" -> alpha.unready(node, session, epoch);
             case "lead" -> alpha.report(node, session, node, 7);

@@ -1,13 +1,11 @@
 package io.rollcall.systemtests.distribution;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
-import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.registry.health.Health;
 import io.rollcall.systemtests.distribution.MonitoringFiles.Query;
 import io.rollcall.systemtests.harness.ClusterConfig;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -17,19 +15,16 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.Prometheus;
 import io.rollcall.systemtests.harness.TenantFiles;
-import io.rollcall.server.registry.health.Health;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -125,8 +120,13 @@ class MonitoringIT {
 
     /** A cluster has a series only for its present health, so this repeats a real series with the other values. */
     private static String withEveryHealth(String scrape) {
-        String series = scrape.lines().filter(line -> line.contains("health=\"healthy\"")).findFirst().orElseThrow();
-        return Stream.of(Health.values()).map(health -> series.replace("healthy", health.label()) + "\n").collect(Collectors.joining("", scrape, ""));
+        String series = scrape.lines()
+                .filter(line -> line.contains("health=\"healthy\""))
+                .findFirst()
+                .orElseThrow();
+        return Stream.of(Health.values())
+                .map(health -> series.replace("healthy", health.label()) + "\n")
+                .collect(Collectors.joining("", scrape, ""));
     }
 
     /** Ignores the errors with which Prometheus responds while it starts. */
@@ -145,5 +145,4 @@ class MonitoringIT {
     private static List<String> alerts(Prometheus prometheus) throws Exception {
         return prometheus.query("ALERTS", Instant.now()).findValuesAsText("alertname");
     }
-
 }

@@ -1,12 +1,10 @@
 package io.rollcall.systemtests.harness;
 
-import java.util.regex.Matcher;
-import io.rollcall.server.testing.Checkout;
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.testing.TestPorts;
 import java.io.IOException;
@@ -21,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A real Prometheus server that scrapes its targets and evaluates its rules every second. */
 public final class Prometheus implements AutoCloseable {

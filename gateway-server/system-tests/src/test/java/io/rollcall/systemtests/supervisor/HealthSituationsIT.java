@@ -1,25 +1,26 @@
 package io.rollcall.systemtests.supervisor;
 
-import java.util.Map;
-import org.junit.jupiter.api.Timeout;
-import io.rollcall.systemtests.harness.ChildProcess;
-import java.time.Instant;
-import java.util.function.IntFunction;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Tag;
-import java.util.ArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import io.rollcall.systemtests.harness.PythonClient;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import io.rollcall.systemtests.frameworks.TorchrunJob;
-import java.time.Duration;
-import java.util.List;
-import io.rollcall.testing.TestPorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.rollcall.systemtests.frameworks.TorchrunJob;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.PythonClient;
+import io.rollcall.testing.TestPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Puts real clusters into good and bad situations, waits for the shipped alerts in real time, and then follows the
@@ -35,7 +36,8 @@ class HealthSituationsIT {
     private final List<Situation> situations = new ArrayList<>();
 
     /** @param issue a part of the only issue, or empty if there must be none */
-    private record Situation(String namespace, String health, int ready, int expected, String issue, ThrowingRunnable repair) {
+    private record Situation(
+            String namespace, String health, int ready, int expected, String issue, ThrowingRunnable repair) {
 
         List<String> alerts() {
             return switch (health) {
@@ -73,22 +75,33 @@ class HealthSituationsIT {
                 situation.repair().run();
             }
             fleet.cli.ok("status --wait 1m");
-            ServerCluster.eventually("the alerts to end", () -> assertThat(fleet.query("ALERTS{alertname=~'RollcallCluster.*'}", "namespace")).isEmpty());
+            ServerCluster.eventually("the alerts to end", () -> assertThat(
+                            fleet.query("ALERTS{alertname=~'RollcallCluster.*'}", "namespace"))
+                    .isEmpty());
             assertThat(fleet.query("max_over_time(ALERTS{alertstate='firing'}[1h])", "namespace"))
-                    .containsExactlyInAnyOrderElementsOf(situations.stream().filter(situation -> !situation.alerts().isEmpty()).map(Situation::namespace).toList());
+                    .containsExactlyInAnyOrderElementsOf(situations.stream()
+                            .filter(situation -> !situation.alerts().isEmpty())
+                            .map(Situation::namespace)
+                            .toList());
         }
     }
 
-    private void expect(String namespace, String health, int ready, int expected, String issue, ThrowingRunnable repair) {
+    private void expect(
+            String namespace, String health, int ready, int expected, String issue, ThrowingRunnable repair) {
         situations.add(new Situation(namespace, health, ready, expected, issue, repair));
         System.out.println(Instant.now() + " Prepared " + namespace);
     }
 
     private void awaitShown(Situation it) {
-        await(it.namespace()).atMost(Duration.ofMinutes(12)).pollInterval(Duration.ofSeconds(3)).untilAsserted(() -> {
-            assertThat(fleet.query("ALERTS{alertstate='firing',namespace='" + it.namespace() + "'}", "alertname")).isEqualTo(it.alerts());
-            fleet.assertShown(it.namespace(), it.health(), it.ready(), it.expected(), it.issue());
-        });
+        await(it.namespace())
+                .atMost(Duration.ofMinutes(12))
+                .pollInterval(Duration.ofSeconds(3))
+                .untilAsserted(() -> {
+                    assertThat(fleet.query(
+                                    "ALERTS{alertstate='firing',namespace='" + it.namespace() + "'}", "alertname"))
+                            .isEqualTo(it.alerts());
+                    fleet.assertShown(it.namespace(), it.health(), it.ready(), it.expected(), it.issue());
+                });
         System.out.println(fleet.cli.ok("status " + it.namespace()).out());
     }
 
@@ -132,13 +145,19 @@ class HealthSituationsIT {
     private void aMachineIsLost() throws Exception {
         List<Machine> members = fleet.etcd("lost");
         members.get(2).kill();
-        expect("lost", "degraded", 2, 3, "empty replacement with the same node ID",
+        expect(
+                "lost",
+                "degraded",
+                2,
+                3,
+                "empty replacement with the same node ID",
                 () -> assertRepaired("lost", List.of(members.get(0), members.get(1), fleet.machine("lost", 3))));
     }
 
     private void allServersCrash_besideAListedService() throws Exception {
         List<Machine> members = fleet.etcd("crashed");
-        ChildProcess service = fleet.keep(fleet.gateway().commandLine(fleet.credentials("crashed", 9), "register", "--address", "127.0.0.1:8000"));
+        ChildProcess service = fleet.keep(fleet.gateway()
+                .commandLine(fleet.credentials("crashed", 9), "register", "--address", "127.0.0.1:8000"));
         for (Machine member : members) {
             member.crashServer();
         }
@@ -170,7 +189,7 @@ class HealthSituationsIT {
     private void ratisLosesItsQuorum() {
         fleet.cli.ok("namespace create ratis");
         List<Integer> ports = List.of(TestPorts.reserve(), TestPorts.reserve(), TestPorts.reserve());
-        IntFunction<ChildProcess> start = id -> fleet.demoNode("ratis", "ratis", id, ports.get(id - 1));
+        IntFunction<ChildProcess> start = id -> fleet.demoNode("RATIS", "ratis", id, ports.get(id - 1));
         List<ChildProcess> nodes = IntStream.of(1, 2, 3).mapToObj(start).toList();
         fleet.awaitHealthy("ratis", 3);
         nodes.subList(1, 3).forEach(ChildProcess::kill);
@@ -182,10 +201,10 @@ class HealthSituationsIT {
 
     private void anInMemoryClusterWaits() throws Exception {
         fleet.cli.ok("namespace create waiting");
-        ChildProcess first = fleet.demoNode("jgroups", "waiting", 1, TestPorts.reserve());
+        ChildProcess first = fleet.demoNode("JGROUPS", "waiting", 1, TestPorts.reserve());
         fleet.awaitHealthy("waiting", 1);
         first.terminate();
-        fleet.demoNode("jgroups", "waiting", 1, TestPorts.reserve());
+        fleet.demoNode("JGROUPS", "waiting", 1, TestPorts.reserve());
         expect("waiting", "down", 0, 1, "set its bootstrap policy to when-empty", () -> {
             fleet.cli.ok("namespace configure waiting --bootstrap-policy when-empty");
             fleet.awaitHealthy("waiting", 1);
@@ -203,19 +222,30 @@ class HealthSituationsIT {
 
     private void aScaleDown() throws Exception {
         fleet.cli.ok("namespace create scaled --bootstrap-policy when-empty");
-        List<ChildProcess> nodes = IntStream.of(1, 2, 3).mapToObj(id -> fleet.demoNode("jgroups", "scaled", id, TestPorts.reserve())).toList();
+        List<ChildProcess> nodes = IntStream.of(1, 2, 3)
+                .mapToObj(id -> fleet.demoNode("JGROUPS", "scaled", id, TestPorts.reserve()))
+                .toList();
         fleet.awaitHealthy("scaled", 3);
         nodes.get(0).terminate();
         expect("scaled", "healthy", 2, 2, "", () -> {});
     }
 
     private void aTrainingJobFinishes_andALegacyNodeRuns() throws Exception {
-        Map<String, String> python = Map.of("PYTHONPATH", TorchrunJob.packagesOf(PythonClient.install(dir)).toString());
+        Map<String, String> python = Map.of(
+                "PYTHONPATH", TorchrunJob.packagesOf(PythonClient.install(dir)).toString());
         fleet.cli.ok("namespace create training");
         List<ChildProcess> agents = new ArrayList<>();
         for (int id = 1; id <= 2; id++) {
-            agents.add(fleet.keep(ChildProcess.command(List.of(TorchrunJob.TORCHRUN.toString(), "--nnodes=2", "--rdzv-backend=rollcall",
-                    "--rdzv-conf=credentials=" + fleet.credentials("training", id), "--no-python", "sleep", "3"), python)));
+            agents.add(fleet.keep(ChildProcess.command(
+                    List.of(
+                            TorchrunJob.TORCHRUN.toString(),
+                            "--nnodes=2",
+                            "--rdzv-backend=rollcall",
+                            "--rdzv-conf=credentials=" + fleet.credentials("training", id),
+                            "--no-python",
+                            "sleep",
+                            "3"),
+                    python)));
         }
         for (ChildProcess agent : agents) {
             assertThat(agent.exitCode()).as("%s", agent.lines()).isZero();
@@ -223,8 +253,15 @@ class HealthSituationsIT {
         expect("training", "empty", 0, 0, "", () -> {});
 
         fleet.cli.ok("namespace create legacy");
-        fleet.keep(ChildProcess.command(List.of(TorchrunJob.TORCHRUN.resolveSibling("python").toString(), "-m", "rollcall.legacy", "--node-id=1",
-                "--gateway-port=" + fleet.gateway().port(), "--credentials=" + fleet.credentials("legacy", 1)), python));
+        fleet.keep(ChildProcess.command(
+                List.of(
+                        TorchrunJob.TORCHRUN.resolveSibling("python").toString(),
+                        "-m",
+                        "rollcall.legacy",
+                        "--node-id=1",
+                        "--gateway-port=" + fleet.gateway().port(),
+                        "--credentials=" + fleet.credentials("legacy", 1)),
+                python));
         expect("legacy", "healthy", 1, 1, "", () -> {});
     }
 

@@ -168,7 +168,10 @@ final class Machine {
     }
 
     void signalServer(String name) throws InterruptedException {
-        send(name, ProcessHandle.of(service.pid()).orElseThrow().descendants().filter(process -> process.info().command().orElse("").endsWith("/" + server.label())));
+        send(name, ProcessHandle.of(service.pid()).orElseThrow().descendants().filter(process -> process.info()
+                .command()
+                .orElse("")
+                .endsWith("/" + server.label())));
     }
 
     /** Sends SIGTERM to the service's main process. */

@@ -1,23 +1,24 @@
 package io.rollcall.systemtests.supervisor;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import io.rollcall.systemtests.harness.BackupCommands;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.systemtests.harness.ChildProcess;
-import java.time.Instant;
-import java.util.ArrayList;
-import io.rollcall.server.testing.Checkout;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.AdminCli;
+import io.rollcall.systemtests.harness.BackupCommands;
+import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
-import java.nio.file.Path;
 import io.rollcall.systemtests.harness.GatewayProcess;
-import io.rollcall.systemtests.harness.AdminCli;
-import java.util.List;
-import io.rollcall.testing.TestPorts;
-import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.systemtests.harness.Prometheus;
+import io.rollcall.testing.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A gateway process with default settings, a Prometheus with the shipped rules, and the processes of many clusters. */
 final class MonitoredFleet implements AutoCloseable {
@@ -35,9 +36,14 @@ final class MonitoredFleet implements AutoCloseable {
     MonitoredFleet(Path dir) throws Exception {
         this.dir = dir;
         Path password = Files.writeString(Files.createTempFile(dir, "password", ""), ConsoleHttp.PASSWORD);
-        builder = GatewayBuilder.in(dir).enrollment().port(TestPorts.reserve())
-                .options(AdminCli.TOKEN_OPTION, "--console-admin-password-file=" + password,
-                        "--console-port=" + TestPorts.reserve(), "--enroll-port=" + TestPorts.reserve());
+        builder = GatewayBuilder.in(dir)
+                .enrollment()
+                .port(TestPorts.reserve())
+                .options(
+                        AdminCli.TOKEN_OPTION,
+                        "--console-admin-password-file=" + password,
+                        "--console-port=" + TestPorts.reserve(),
+                        "--enroll-port=" + TestPorts.reserve());
         startGateway();
         cli = AdminCli.at(gateway);
         prometheus = Prometheus.scrapeAsDocumented(gateway, dir);
@@ -63,7 +69,9 @@ final class MonitoredFleet implements AutoCloseable {
     }
 
     String token(String namespace, int id) {
-        return cli.ok("join-token create " + namespace + " --node-id " + id).out().strip();
+        return cli.ok("join-token create " + namespace + " --node-id " + id)
+                .out()
+                .strip();
     }
 
     /** Forms a cluster of three supervised etcd servers, and writes a key that is named after the namespace. */
@@ -100,9 +108,15 @@ final class MonitoredFleet implements AutoCloseable {
     }
 
     ChildProcess demoNode(String framework, String namespace, int id, int port) {
-        return keep(ChildProcess.java(Checkout.classPath("gateway-client/examples/demo", "rollcall-demo"), "io.rollcall.demo.DemoNode",
-                List.of("--framework=" + framework, "--target=" + gateway.target(), "--certs=" + credentials(namespace, id),
-                        "--port=" + port, "--storage=" + dir.resolve(namespace + "-storage-" + id))));
+        return keep(ChildProcess.java(
+                Checkout.classPath("gateway-client/examples/demo", "rollcall-demo"),
+                "io.rollcall.demo.DemoNode",
+                List.of(
+                        "--framework=" + framework,
+                        "--target=" + gateway.target(),
+                        "--certs=" + credentials(namespace, id),
+                        "--port=" + port,
+                        "--storage=" + dir.resolve(namespace + "-storage-" + id))));
     }
 
     GatewayProcess gateway() {
@@ -126,15 +140,21 @@ final class MonitoredFleet implements AutoCloseable {
         assertThat(status.exitCode()).isEqualTo(health.equals("healthy") ? 0 : 6);
 
         JsonNode api = new ObjectMapper().readTree(console.page("/api/v1/namespaces/" + namespace));
-        assertThat(api.get("health").asText() + api.at("/nodes/ready") + api.get("expected")).isEqualTo(health + ready + expected);
+        assertThat(api.get("health").asText() + api.at("/nodes/ready") + api.get("expected"))
+                .isEqualTo(health + ready + expected);
         assertThat(api.get("issues")).hasSize(issue.isEmpty() ? 0 : 1);
 
-        assertThat(console.page("/namespaces/" + namespace)).contains(health + "-cluster", expected == 0 ? "" : count, issue);
+        assertThat(console.page("/namespaces/" + namespace))
+                .contains(health + "-cluster", expected == 0 ? "" : count, issue);
         assertThat(console.page("/").contains("id=\"issue-" + namespace + "-")).isEqualTo(!issue.isEmpty());
 
         String selector = "{namespace='" + namespace + "'";
         assertThat(query("rollcall_health" + selector + "}", "health")).containsExactly(health);
-        assertThat(query("rollcall_nodes" + selector + ",state='ready'} == " + ready + " and ignoring (state) rollcall_nodes_expected == " + expected, "namespace")).hasSize(1);
+        assertThat(query(
+                        "rollcall_nodes" + selector + ",state='ready'} == " + ready
+                                + " and ignoring (state) rollcall_nodes_expected == " + expected,
+                        "namespace"))
+                .hasSize(1);
     }
 
     /** Returns one label of each series that a query yields. */

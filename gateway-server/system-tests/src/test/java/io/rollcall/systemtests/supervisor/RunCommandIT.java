@@ -236,6 +236,12 @@ class RunCommandIT {
         assertFails(crashing(hasVolume, 3), 3);
     }
 
+    @Test
+    void h2_aServiceThatFinishes_isNoFailure() throws Exception {
+        crashing(false, 0).assertExits(7, "exited with status 0");
+        assertThat(cli("status").out()).contains("alpha: empty");
+    }
+
     private Run crashing(boolean hasVolume, int status) throws IOException {
         List<String> options = new ArrayList<>(volumeOption(hasVolume));
         options.addAll(List.of("--", "sh", "-c", "exit " + status));
@@ -252,7 +258,9 @@ class RunCommandIT {
         first.server().orElseThrow().destroyForcibly();
         String since = assertFails(first, 137);
         assertThat(assertFails(crashing(hasVolume, 3), 3)).isEqualTo(since);
-        assertThat(assertFails(crashing(hasVolume, 0), 0)).isEqualTo(since);
+        if (hasVolume) {
+            assertThat(assertFails(crashing(true, 0), 0)).isEqualTo(since);
+        }
 
         Run repaired = new Run(1, volumeOption(hasVolume));
         awaitStatus("healthy, 1 of 1");

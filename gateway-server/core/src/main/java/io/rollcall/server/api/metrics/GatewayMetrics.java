@@ -1,14 +1,9 @@
 package io.rollcall.server.api.metrics;
 
-import io.rollcall.process.NodeState;
-import java.time.Duration;
-import io.rollcall.server.registry.health.ClusterHealth;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -18,6 +13,7 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rollcall.process.NodeState;
 import io.rollcall.process.Version;
 import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.cert.HandshakeFailure;
@@ -39,12 +35,13 @@ import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditTrail;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import io.rollcall.server.tenant.enroll.RequestCounts;
 import java.time.Clock;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -72,7 +69,7 @@ public final class GatewayMetrics implements AutoCloseable {
     private final XdsApi xds;
     private final LabeledGauge alarmGauge;
     private final LabeledGauge healthGauge;
-private final LabeledGauge nodeGauge;
+    private final LabeledGauge nodeGauge;
     /**
      * One counter per namespace, which counts the xDS responses that clients rejected (NACKs). This class adds and
      * removes the counters itself, because Micrometer has no equivalent of MultiGauge for counters. Guarded by
@@ -102,17 +99,34 @@ private final LabeledGauge nodeGauge;
         this.registry = registry;
         this.alarms = alarms;
         this.xds = xds;
-        this.alarmGauge = new LabeledGauge(meters, "rollcall.alarm", 
-                        "Whether an alarm is active (1) or not (0). Every type always has a series with the namespace"
-                                + " 'gateway'. An alarm of a namespace has its own series while it is active. See the log or the"
-                                + " console for details.");
-        this.healthGauge = new LabeledGauge(meters, "rollcall.health", "Always 1, labeled with the cluster's health: empty, forming, healthy, degraded or down, or unknown while this gateway's state may be outdated.");
-this.nodeGauge = new LabeledGauge(meters, "rollcall.nodes", "Number of listed nodes and missing members, by state: ready, joining, unready, suspected, failed or offline.");
-this.namespaceGauges = List.of(
-new NamespaceGauge("rollcall.nodes.expected", "Number of nodes that should be ready.", namespace -> ClusterHealth.of(registry, namespace).expected()),
-new NamespaceGauge("rollcall.health.fault.seconds", "Age of the oldest present fault of a degraded or down cluster, and otherwise 0.",
-  namespace -> ClusterHealth.of(registry, namespace).since().map(since -> Math.max(0, Duration.between(since, clock.instant()).toSeconds())).orElse(0L)),
-
+        this.alarmGauge = new LabeledGauge(
+                meters,
+                "rollcall.alarm",
+                "Whether an alarm is active (1) or not (0). Every type always has a series with the namespace"
+                        + " 'gateway'. An alarm of a namespace has its own series while it is active. See the log or the"
+                        + " console for details.");
+        this.healthGauge = new LabeledGauge(
+                meters,
+                "rollcall.health",
+                "Always 1, labeled with the cluster's health: empty, forming, healthy, degraded or down, or unknown while this gateway's state may be outdated.");
+        this.nodeGauge = new LabeledGauge(
+                meters,
+                "rollcall.nodes",
+                "Number of listed nodes and missing members, by state: ready, joining, unready, suspected, failed or offline.");
+        this.namespaceGauges = List.of(
+                new NamespaceGauge(
+                        "rollcall.nodes.expected",
+                        "Number of nodes that should be ready.",
+                        namespace -> ClusterHealth.of(registry, namespace).expected()),
+                new NamespaceGauge(
+                        "rollcall.health.fault.seconds",
+                        "Age of the oldest present fault of a degraded or down cluster, and otherwise 0.",
+                        namespace -> ClusterHealth.of(registry, namespace)
+                                .since()
+                                .map(since -> Math.max(
+                                        0,
+                                        Duration.between(since, clock.instant()).toSeconds()))
+                                .orElse(0L)),
                 new NamespaceGauge(
                         "rollcall.connections",
                         "Number of open connections to this gateway.",

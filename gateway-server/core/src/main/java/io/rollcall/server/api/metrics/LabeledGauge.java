@@ -1,10 +1,10 @@
 package io.rollcall.server.api.metrics;
 
-import java.util.Map;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+import java.util.Map;
 
 /** A gauge whose series are all set before each scrape. It registers only new series, which is the expensive step. */
 final class LabeledGauge {
@@ -21,7 +21,9 @@ final class LabeledGauge {
         boolean hasSameLabels = series.keySet().equals(values.keySet());
         values = series;
         if (!hasSameLabels) {
-            gauge.register(series.keySet().stream().<Row<?>>map(tags -> Row.of(tags, () -> values.getOrDefault(tags, 0))).toList());
+            gauge.register(series.keySet().stream()
+                    .<Row<?>>map(tags -> Row.of(tags, () -> values.getOrDefault(tags, 0)))
+                    .toList());
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.rollcall.server.registry.health;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
 import io.rollcall.process.NodeState;
 import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
@@ -41,7 +43,7 @@ public final class ClusterHealth {
     /** The nodes that are expected, but not ready. */
     private final List<NodeHealth> awaited = new ArrayList<>();
 
-    private final int[] counts = new int[NodeState.values().length];
+    private final Multiset<NodeState> counts = EnumMultiset.create(NodeState.class);
     private final List<NodeHealth> awaitedMembers = new ArrayList<>();
     private final long readyMembers;
     private final Health health;
@@ -117,20 +119,29 @@ public final class ClusterHealth {
             return;
         }
         if (NodeHealth.stateOf(node, state) == NodeState.READY) {
-            counts[NodeState.READY.ordinal()]++;
+            counts.add(NodeState.READY);
             return;
         }
         NodeHealth found = add(NodeHealth.of(node, state, readyMembers > 0));
         boolean isFromEarlierCluster = !node.isLive()
-                && node.role().isMember()
+                && hasBeenMember(node.id())
                 && node.epoch() != state.bootstrap().epoch();
         if (!isFromEarlierCluster) {
             (node.role().isLeaderEligible() ? awaitedMembers : awaited).add(found);
         }
     }
 
+    /** A member with a disk registers as joining whenever it restarts. */
+    private boolean hasBeenMember(NodeId id) {
+        return state.node(id).filter(node -> node.role().isMember()).isPresent()
+                || state.endedSessions()
+                        .departureOf(id)
+                        .filter(Departure::hasDisk)
+                        .isPresent();
+    }
+
     private NodeHealth add(NodeHealth node) {
-        counts[node.state().ordinal()]++;
+        counts.add(node.state());
         notReady.put(node.id(), node);
         return node;
     }
@@ -180,15 +191,16 @@ public final class ClusterHealth {
 
     /**
      * A supervised server without a quorum fails its check. Other Raft members stay ready, so only the leader shows
-     * their quorum. While a minority is away, the leader may be among them, and may only have lost the gateway.
+     * their quorum. A majority may be replacing a leader that has stopped, or its leader may only have lost the gateway.
      */
     private boolean hasLostQuorum() {
-        long away =
-                awaitedMembers.stream().filter(node -> node.reason().isFault()).count();
+        boolean isElectedAway = awaitedMembers()
+                .anyMatch(node -> NodeId.of(node.id()).equals(state.leader().elected()));
+        boolean mayHaveLeader = awaitedMembers().count() < readyMembers && (isElectedAway || hasSilentMember());
         return state.bootstrap().hasDisks()
                 && state.leader().term() > 0
                 && readyMembers > 0
-                && (away == 0 || away >= readyMembers)
+                && !mayHaveLeader
                 && state.leaderNode()
                         .filter(node -> node.status() == NodeStatus.ACTIVE)
                         .isEmpty()
@@ -228,7 +240,7 @@ public final class ClusterHealth {
     }
 
     public int count(NodeState nodeState) {
-        return counts[nodeState.ordinal()];
+        return counts.count(nodeState);
     }
 
     /** Returns the total and the count of each state, by the names that the APIs use. */
@@ -269,7 +281,12 @@ public final class ClusterHealth {
         return awaited.stream();
     }
 
+    /** Returns the members that are not ready, without the nodes that join for the first time. */
     Stream<NodeHealth> awaitedMembers() {
-        return awaitedMembers.stream();
+        return awaitedMembers.stream().filter(node -> hasBeenMember(NodeId.of(node.id())));
+    }
+
+    boolean hasSilentMember() {
+        return awaitedMembers().anyMatch(node -> node.reason() == NodeHealth.Reason.NO_HEARTBEATS);
     }
 }

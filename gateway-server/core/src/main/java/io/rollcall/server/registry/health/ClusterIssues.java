@@ -40,15 +40,21 @@ public record ClusterIssues(
     /** How long a node may take for a normal step of joining before that is an issue. */
     private static final Duration SLOW_JOIN = Duration.ofMinutes(5);
 
+    private static final Duration SLOW_ELECTION = Duration.ofMinutes(1);
     private static final Set<Reason> ABSENCES = Set.of(Reason.SERVER_FAILED, Reason.NO_HEARTBEATS, Reason.STOPPED);
     private static final String READ_LOG = "read the log on that machine (with systemd: journalctl -u 'rollcall-*')";
 
     /** @param explained the IDs of the nodes for whose absence the caller knows a more specific cause */
     public List<Issue> find(Set<Integer> explained) {
         Map<Reason, List<NodeHealth>> byReason = cluster.awaited()
-                .filter(node -> !explained.contains(node.id()))
+                .filter(node -> node.reason() == Reason.SERVER_FAILED || !explained.contains(node.id()))
                 .collect(Collectors.groupingBy(NodeHealth::reason, TreeMap::new, Collectors.toList()));
-        boolean isMemberAway = cluster.awaitedMembers().anyMatch(node -> ABSENCES.contains(node.reason()));
+        long absent = cluster.awaitedMembers()
+                .filter(node -> ABSENCES.contains(node.reason()))
+                .count();
+        boolean lacksMajority = 2 * absent
+                >= cluster.awaitedMembers().count()
+                        + cluster.state().activeMembers().count();
         List<Issue> issues = new ArrayList<>();
         Optional.ofNullable(cluster.state().leader().conflict())
                 .map(this::ofConflict)
@@ -58,8 +64,10 @@ public record ClusterIssues(
             issues.add(wait.get());
             byReason.keySet().removeAll(Set.of(Reason.NO_HEARTBEATS, Reason.NO_READY_MEMBER));
         }
-        if (isMemberAway && cluster.health() == Health.DOWN) {
-            byReason.keySet().retainAll(ABSENCES);
+        if (absent > 0 && cluster.health() == Health.DOWN) {
+            // A stopped cluster may wait for any one member, but a running one needs only a majority.
+            byReason.keySet()
+                    .removeIf(reason -> !ABSENCES.contains(reason) && (lacksMajority || reason != Reason.CANNOT_SERVE));
         }
         byReason.remove(Reason.WAITING_FOR_THE_BOOTSTRAP);
         byReason.forEach((reason, nodes) -> {
@@ -67,8 +75,10 @@ public record ClusterIssues(
                 issues.add(of(reason, nodes));
             }
         });
-        if (cluster.isLeaderMissing()
-                && cluster.awaitedMembers().noneMatch(node -> node.reason().isFault())) {
+        boolean isElectionOverdue =
+                cluster.state().leader().since().plus(SLOW_ELECTION).isBefore(now);
+        boolean isUnexplained = cluster.awaitedMembers().findAny().isEmpty() || (isElectionOverdue && !lacksMajority);
+        if (cluster.isLeaderMissing() && isUnexplained && !cluster.hasSilentMember()) {
             issues.add(ofMissingLeader());
         }
         return issues;
@@ -128,20 +138,21 @@ public record ClusterIssues(
             case STOPPED -> "start the node with its data; if it does not start, " + READ_LOG;
             case CANNOT_START, NO_READY_MEMBER ->
                 "start all members that have the cluster's data; if they are running, " + READ_LOG;
+            case EARLIER_EPOCH ->
+                "the node must register again in the current epoch; if it belongs to the old cluster, keep its data, and stop it";
             default -> "check that the members can reach each other, and " + READ_LOG;
         };
     }
 
     private String lastResort(Reason reason, List<Integer> ids) {
-        boolean hasDisk = cluster.state().bootstrap().hasDisks()
-                && cluster.awaitedMembers().anyMatch(node -> node.id() == ids.get(0));
-        if (hasDisk && cluster.health() == Health.DOWN) {
+        boolean hasDisks = cluster.state().bootstrap().hasDisks();
+        if (hasDisks && cluster.health() == Health.DOWN) {
             return "do not reset the cluster, which would give up its data; replace a lost machine with an empty one that has the same node ID;"
- + " if too few members are left for that, and they use 'rollcall run', read 'rollcall volume recover --help',"
+                    + " if too few members are left for that, and they use 'rollcall run', read 'rollcall volume recover --help',"
                     + " which gives up the writes that the chosen member lacks";
         } else if (!ABSENCES.contains(reason)) {
             return "";
-        } else if (hasDisk) {
+        } else if (hasDisks && cluster.awaitedMembers().anyMatch(node -> node.id() == ids.get(0))) {
             return "if the machine or its disk is lost, start an empty replacement with the same node ID; to retire the member instead,"
                     + " delete it from the cluster's own membership, and then revoke or remove the node, which ends an enrolled machine's access";
         }

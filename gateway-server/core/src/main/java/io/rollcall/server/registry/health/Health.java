@@ -10,7 +10,7 @@ public enum Health {
     DEGRADED,
     /** This gateway's state may be outdated, so it reports none of the other values (H3). */
     UNKNOWN,
-    /** Nothing is wrong, but nodes are joining for the first time. */
+    /** No node has failed, but some are joining for the first time. */
     FORMING,
     /** Every expected node is ready. */
     HEALTHY,

@@ -84,8 +84,8 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         if (state == NodeState.FAILED && last.isPresent()) {
             return of(node.id(), last.get());
         }
-        Optional<Departure> unresolved = last.filter(it -> node.role().isJoining()
-                && (it.kind() == Departure.Kind.FAILED || it.isMissingFrom(namespace.bootstrap())));
+        Optional<Departure> unresolved = last.filter(
+                it -> node.role().isJoining() && (it.isFailureBefore(node) || it.isMissingFrom(namespace.bootstrap())));
         SupervisorStatus status = SupervisorStatus.of(node.details().metadata());
         String message = status.message();
         Reason reason;
@@ -98,7 +98,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             reason = Reason.CANNOT_SERVE;
         } else if (unresolved.isEmpty()) {
             reason = stepOf(node, namespace, hasReadyMember);
-        } else if (message.isEmpty() && unresolved.get().kind() == Departure.Kind.FAILED) {
+        } else if (message.isEmpty() && unresolved.get().isFailureBefore(node)) {
             reason = Reason.SERVER_FAILED; // The reason stays the same throughout a restart loop.
             message = unresolved.get().failure();
         } else {

@@ -103,6 +103,14 @@ final class TokenEnrollment {
                 : identities.findLatest(namespace.ref(), name).orElse(null);
         if (previous == null) {
             collector.makeSpace(namespace);
+        } else if (kept != null
+                && previous.revocation() != null
+                && !previous.key().equals(attempt.key())) {
+            // A supervisor treats IDENTITY_REVOKED as final, but this key may be newer than a restored revocation.
+            throw Reason.IDENTITY_IN_USE.because(
+                    "another key is enrolled as " + name + ", and was revoked; if this machine should have"
+                            + " the ID, an administrator must first run 'rollcall node remove " + namespace.name() + " "
+                            + name + "'");
         } else {
             IdentityRules.requireNotRevoked(previous);
             if (!previous.key().equals(attempt.key())) {
@@ -137,13 +145,14 @@ final class TokenEnrollment {
             throws IOException, EnrollmentRefusedException {
         attempt.concerns(key.identity());
         IdentityRules.requireNotBlocked(key);
-        Optional<EnrolledIdentity> identity = identities.findLatest(key.namespace(), key.identity());
+        Optional<EnrolledIdentity> identity = identities
+                .findLatest(key.namespace(), key.identity())
+                .filter(found -> found.key().equals(key.key()));
         if (identity.isPresent()) {
             IdentityRules.requireNotRevoked(identity.get());
         }
         requirePermits(token, key.identity());
-        return identity.filter(found ->
-                found.key().equals(key.key()) && found.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
+        return identity.filter(found -> found.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
     }
 
     /** Only a token that names the identity shows that an administrator wants its key replaced (E1). */

@@ -114,13 +114,14 @@ class StoredFormatTest {
     @Test
     void h1_eachKindOfDeparture_roundTrips() throws IOException {
         for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RETIRED")) {
-            Departure departure =
-                    new Departure(Departure.Kind.valueOf(kind), 2, AT, true, "10.0.0.7:5000", "etcd", "status 1");
+            Departure departure = new Departure(
+                    Departure.Kind.valueOf(kind), 2, AT, Instant.EPOCH, true, "10.0.0.7:5000", "etcd", "status 1");
             SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure);
             String text =
                     "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REMOVED\",\"departure\":{\"kind\":\""
                             + kind
-                            + "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\",\"hasDisk\":true,"
+                            + "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\","
+                            + "\"endedAt\":\"1970-01-01T00:00:00Z\",\"hasDisk\":true,"
                             + "\"address\":\"10.0.0.7:5000\",\"software\":\"etcd\",\"failure\":\"status 1\"}}";
             assertRoundTrip(Row.ENDED, new SessionEnd[] {end}, "[" + text + "]");
             assertEntryRoundTrip(
