@@ -52,7 +52,7 @@
         <path class="now" d="M${strip.now()} 2v36"/>
         <path class="deadline" d="M${strip.deadline()} 2v36"/>
     </svg>
-    <p class="axis"><span class="nowrap">${Formats.duration(strip.window())} ago</span><span>@if(node.status() == NodeStatus.FAILED)lease ended ${Formats.ago(node.entry().statusSince(), model.now())}@else now; without a heartbeat, the lease expires in ${Formats.duration(model.until(model.leaseExpiry()))}@endif</span></p>
+    <p class="axis"><span class="nowrap">${Formats.duration(strip.window())} ago</span><span>@if(node.status() == NodeStatus.FAILED)failed ${Formats.ago(node.entry().statusSince(), model.now())}@else now; without a heartbeat, the lease expires in ${Formats.duration(model.until(model.leaseExpiry()))}@endif</span></p>
     <p class="small">Recorded since <time datetime="${details.heartbeats().since().toString()}">${Formats.timestamp(details.heartbeats().since())}</time>. Recording starts when this page is opened and stops an hour after the page is closed. Heartbeat every ${Formats.duration(details.heartbeatInterval())}.</p>
 </section>
 <div class="halves">

@@ -68,6 +68,7 @@ class ClusterHealthTest {
             ratis 3, suspect 2 3                                    | degraded 1/3 | no_heartbeats
             ratis 3, withdraw 1                                     | down 3/3     | no_leader
             ratis 3, lead 2                                         | degraded 3/3 | leader_conflict
+            ratis 3, lead 2, retire 1 2 3                           | empty 0/0    | leader_conflict
             ratis 3, retire 1 2 3                                   | empty 0/0    |
             ratis 3, expire 3, retire 1 2                           | down 0/1     | no_heartbeats
             memory 3, stop 3                                        | healthy 2/2  |

@@ -205,7 +205,7 @@ class EphemeralIT {
         }
         expireLeases();
         assertThat(api().ok("GET /namespaces/" + namespace).toString())
-                .containsPattern("such as node (.) \\(web-\\1\\)");
+                .contains("nodes 1 (web-1), 2 (web-2) and 3 (web-3) stopped sending heartbeats");
         pass(24 * 60);
         Reply earlierHolder = new EnrollmentClient(namespace).enrollAs(gateway, token, "node/1");
         assertThat(earlierHolder.error()).isEqualTo("identity_in_use");

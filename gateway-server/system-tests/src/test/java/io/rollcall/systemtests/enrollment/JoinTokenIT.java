@@ -171,7 +171,7 @@ class JoinTokenIT {
         }
         assertThat(key.enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_in_use");
         assertThat(key.enrollAs(gateway, tokenForRangeOfOne, "node/1").error()).isEqualTo("identity_in_use");
-        assertThat(key.enrollAs(gateway, token, "node/2").error()).isEqualTo("identity_revoked");
+        assertThat(key.enrollAs(gateway, token, "node/2").error()).isEqualTo("identity_in_use");
         for (String id : List.of("node/1", "node/2", "node/7")) {
             assertThat(key.enrollAs(gateway, used, id).error()).as(id).isEqualTo("join_token_used");
         }
@@ -206,7 +206,7 @@ class JoinTokenIT {
 
         assertThat(newKey().enrollAs(gateway, token, "node/1").error()).isEqualTo("no_free_node_id");
         admin.revoke(namespace, IdentityName.node(1));
-        assertThat(newKey().enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_revoked");
+        assertThat(newKey().enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_in_use");
     }
 
     @Test

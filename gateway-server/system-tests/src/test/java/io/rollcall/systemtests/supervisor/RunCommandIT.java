@@ -495,7 +495,7 @@ class RunCommandIT {
         one.awaitLog("in the role join");
         assertThat(console.page("/namespaces/alpha")).doesNotContain("rollcall.role", "rollcall.cluster");
         await().untilAsserted(() ->
-                assertThat(console.page("/namespaces/alpha/nodes/2")).contains("rollcall.role", ">recover<"));
+                assertThat(console.page("/namespaces/alpha/nodes/2")).contains("rollcall.role", ">\"recover\"<"));
     }
 
     @Test

@@ -71,7 +71,8 @@ final class NamespaceReader {
      * missing or invalid.
      */
     Optional<NamespaceConfig> trust() {
-        return reportingErrors(this::read);
+        int earlierProblems = problems.all().size();
+        return reportingErrors(this::read).filter(config -> problems.all().size() == earlierProblems);
     }
 
     /** The kind is explicit, so that a forgotten {@code trust-bundle} cannot create a CA. */

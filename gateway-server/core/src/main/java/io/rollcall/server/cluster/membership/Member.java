@@ -8,6 +8,7 @@ import io.rollcall.server.store.etcd.StoredFormat;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,10 @@ public record Member(
         long behind,
         Instant at) {
     private static final Row<Member> ROW = Row.acrossVersions("gateway", Member.class);
+
+    public Member {
+        deletions = Objects.requireNonNullElse(deletions, Set.of());
+    }
 
     /**
      * Returns whether this record must be published immediately instead of at the next interval. That is the case

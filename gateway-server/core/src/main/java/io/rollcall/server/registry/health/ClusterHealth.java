@@ -44,7 +44,10 @@ public final class ClusterHealth {
     private final List<NodeHealth> awaited = new ArrayList<>();
 
     private final Multiset<NodeState> counts = EnumMultiset.create(NodeState.class);
-    private final List<NodeHealth> awaitedMembers = new ArrayList<>();
+
+    /** The awaited nodes that are leader-eligible. */
+    private final List<NodeHealth> awaitedEligible = new ArrayList<>();
+
     private final long readyMembers;
     private final Health health;
     private final Optional<Instant> since;
@@ -81,15 +84,15 @@ public final class ClusterHealth {
                 .map(node -> node.details().software())
                 .orElse("");
         Instant lastRetirement = addMissingMembers();
-        boolean hasMissingDisk = !awaitedMembers.isEmpty();
+        boolean hasMissingDisk = !awaitedEligible.isEmpty();
         state.nodes().values().forEach(this::addListed);
         if (readyMembers == 0 && !hasMissingDisk && hasFinishedAt(lastRetirement)) {
-            awaitedMembers.clear();
+            awaitedEligible.clear();
         }
-        awaited.addAll(awaitedMembers);
+        awaited.addAll(awaitedEligible);
         awaited.sort(Comparator.comparing(NodeHealth::id));
         health = isCurrent ? decide() : Health.UNKNOWN;
-        since = isCurrent ? faultTimes().min(Comparator.naturalOrder()) : Optional.empty();
+        since = isCurrent && expected() > 0 ? faultTimes().min(Comparator.naturalOrder()) : Optional.empty();
     }
 
     /** Adds the members with a disk that hold no lease. Returns when the last member left permanently. */
@@ -105,7 +108,7 @@ public final class ClusterHealth {
                     .filter(node -> node.role().isLeaderEligible())
                     .isPresent();
             if (departure.isMissingFrom(state.bootstrap()) && !hasReturned) {
-                awaitedMembers.add(add(NodeHealth.of(id, departure)));
+                awaitedEligible.add(add(NodeHealth.of(id, departure)));
                 software = departure.software().isEmpty() ? software : departure.software();
             } else if (departure.kind() == Departure.Kind.RETIRED) {
                 lastRetirement = Comparators.max(lastRetirement, departure.since());
@@ -127,7 +130,7 @@ public final class ClusterHealth {
                 && hasBeenMember(node.id())
                 && node.epoch() != state.bootstrap().epoch();
         if (!isFromEarlierCluster) {
-            (node.role().isLeaderEligible() ? awaitedMembers : awaited).add(found);
+            (node.role().isLeaderEligible() ? awaitedEligible : awaited).add(found);
         }
     }
 
@@ -148,7 +151,7 @@ public final class ClusterHealth {
 
     /** A job that lost some workers, and whose other workers have left since, has finished rather than failed. */
     private boolean hasFinishedAt(Instant lastRetirement) {
-        return awaitedMembers.stream()
+        return awaitedEligible.stream()
                 .allMatch(node -> node.reason() == NodeHealth.Reason.NO_HEARTBEATS
                         && node.since().isBefore(lastRetirement));
     }
@@ -159,7 +162,7 @@ public final class ClusterHealth {
         } else if (faultTimes().findAny().isEmpty()) {
             return awaited.isEmpty() && !isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
         }
-        boolean isServing = awaitedMembers.isEmpty() ? ready() > 0 : readyMembers > 0;
+        boolean isServing = awaitedEligible.isEmpty() ? ready() > 0 : readyMembers > 0;
         return isServing && !hasLostQuorum() ? Health.DEGRADED : Health.DOWN;
     }
 
@@ -283,7 +286,7 @@ public final class ClusterHealth {
 
     /** Returns the members that are not ready, without the nodes that join for the first time. */
     Stream<NodeHealth> awaitedMembers() {
-        return awaitedMembers.stream().filter(node -> hasBeenMember(NodeId.of(node.id())));
+        return awaitedEligible.stream().filter(node -> hasBeenMember(NodeId.of(node.id())));
     }
 
     boolean hasSilentMember() {

@@ -230,7 +230,8 @@ public record ClusterIssues(
                 "node " + conflict.claimant() + " was reported as a second leader of term " + conflict.term(),
                 conflict.since(),
                 "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
-                "compare the logs of both nodes; two clusters may have formed, or a node may have lost its Raft state and voted twice");
+                "compare the logs of both nodes; two clusters may have formed, or a node may have lost its Raft state and voted twice;"
+                        + " once that is corrected, the conflict ends with the next term, or when you clear the leader");
     }
 
     private Issue ofMissingLeader() {
