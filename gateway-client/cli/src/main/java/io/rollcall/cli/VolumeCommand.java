@@ -116,8 +116,8 @@ final class VolumeCommand {
             footer = "  rollcall volume rejoin /var/lib/rollcall-etcd")
     static final class Rejoin implements Callable<Integer> {
         private static final List<String> CONSEQUENCES = List.of(
-                "The cluster loses the writes that only this member has. If its data is only not mounted, mount it instead, because it must never return afterward.",
-                "Check that another member is ready. After a reset, this node would create an empty cluster.");
+                "The cluster loses the writes that only this member has. If its data is only not mounted, mount it instead, because the old data must never be used after a rejoin.",
+                "Check that another member is ready. If none is ready after a reset, this node would create an empty cluster.");
 
         @Parameters(paramLabel = "DIR", description = DIRECTORY)
         private Path directory = Path.of("");

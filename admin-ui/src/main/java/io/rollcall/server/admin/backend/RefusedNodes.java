@@ -33,13 +33,18 @@ final class RefusedNodes {
             Refusal.CREDENTIAL_REVOKED,
             EnrollmentRefusedException.Reason.IDENTITY_REVOKED);
 
+    private static final Set<Enum<?>> OTHER_KEY = Set.of(Reason.KEY_NOT_ENROLLED, Reason.KEY_SUPERSEDED);
+
     private final Diagnoses diagnoses;
     private final NamespaceName namespace;
     private final ClusterHealth cluster;
     private final Map<Integer, Finding> byNode = new TreeMap<>();
 
-    /** @param summary has {@code %s} in place of the nodes */
-    private record Finding(int node, String summary, Instant since) {}
+    /**
+     * @param summary has {@code %s} in place of the nodes
+     * @param stranger the caller's address if its key is not the recorded machine's, and otherwise empty
+     */
+    private record Finding(int node, String summary, Instant since, String stranger) {}
 
     /** @param refused the nodes that have a recent refusal, from which some may have recovered */
     RefusedNodes(Diagnoses diagnoses, NamespaceName namespace, ClusterHealth cluster, Set<NodeId> refused) {
@@ -60,13 +65,14 @@ final class RefusedNodes {
         Optional<Instant> absentSince = cluster.node(id.value()).map(NodeHealth::since);
         diagnoses
                 .unresolved(namespace, id, listed)
-                .filter(refusal ->
-                        refusal.evidence() != LastRefusal.Evidence.CLAIMED) // Anyone can cause such a refusal.
+                // Anyone can cause a refusal that merely claims a node's ID.
+                .filter(refusal -> refusal.evidence() != LastRefusal.Evidence.CLAIMED)
                 .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
                 .map(refusal -> new Finding(
                         id.value(),
                         "the gateway refuses %s: " + refusal.cause().name(),
-                        absentSince.orElse(refusal.at())))
+                        absentSince.orElse(refusal.at()),
+                        OTHER_KEY.contains(refusal.cause()) ? refusal.address() : ""))
                 .ifPresent(finding -> byNode.put(id.value(), finding));
     }
 
@@ -76,7 +82,7 @@ final class RefusedNodes {
                 .credentials()
                 .likelyCause(namespace, NodeId.of(node.id()))
                 .map(cause -> new Finding(
-                        node.id(), "%s stopped sending heartbeats; likely cause: " + cause.label(), node.since()))
+                        node.id(), "%s stopped sending heartbeats; likely cause: " + cause.label(), node.since(), ""))
                 .ifPresent(finding -> byNode.put(node.id(), finding));
     }
 
@@ -98,10 +104,14 @@ final class RefusedNodes {
         List<Integer> ids = findings.stream().map(Finding::node).toList();
         Optional<Problem> problem =
                 diagnoses.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
+        // The node's name belongs to the recorded machine, and would send the operator to the wrong one.
+        String stranger = findings.get(0).stranger().replaceFirst(":\\d+$", "");
+        String others = ids.size() > 1 ? ", and " + (ids.size() - 1) + " more" : "";
+        String subject = stranger.isEmpty() ? Issue.naming(ids) : "ID " + ids.get(0) + " from " + stranger + others;
         return new Issue(
                 severity,
                 "refused",
-                findings.get(0).summary().formatted(Issue.naming(ids)),
+                findings.get(0).summary().formatted(subject),
                 findings.stream()
                         .map(Finding::since)
                         .min(Comparator.naturalOrder())

@@ -33,6 +33,7 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
         return switch (issue.cause()) {
             case "no_heartbeats" -> new Action("Check the machine", path);
             case "stopped" -> new Action("Start or retire it", path);
+            case "cluster_reset" -> new Action("Review the reset", scope + "/events");
             case "refused" -> new Action("Restore its access", path);
             case "no_ready_member", "cannot_start" -> new Action("Start the members", path);
             case "leader_conflict", "no_leader" -> new Action("Review the reports", path);

@@ -1257,7 +1257,7 @@ components:
         reason:
           type: string
           enum: ["", creating_the_cluster, waiting_for_the_bootstrap, starting, earlier_epoch, server_failed,
-            no_heartbeats, stopped, cannot_start, cannot_serve, rejoining, no_ready_member]
+            no_heartbeats, stopped, cluster_reset, cannot_start, cannot_serve, rejoining, no_ready_member]
           description: Why a registered node or a missing member is not ready. Otherwise empty.
         message:
           type: string

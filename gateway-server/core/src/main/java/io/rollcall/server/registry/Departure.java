@@ -38,6 +38,8 @@ public record Departure(
         SILENT,
         /** The node reported a failure. */
         FAILED,
+        /** The member stopped because a reset had ended its epoch. */
+        RESET,
         /** The node has left permanently. */
         RETIRED
     }
@@ -46,11 +48,17 @@ public record Departure(
     static @Nullable Departure of(NamespaceState state, Node node, Kind kind, String failure, Instant now) {
         Bootstrap bootstrap = state.bootstrap();
         boolean isMember = node.role().isMember() && node.epoch() == bootstrap.epoch();
+        NodeDetails details = node.details();
+        if (kind == Kind.STOPPED && node.role().isMember() && !isMember && bootstrap.isOpen()) {
+            return new Departure(
+                    Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), details.software(), "");
+        }
         boolean isServing = node.status() == NodeStatus.ACTIVE && !node.role().isUnready();
         Optional<Departure> previous = state.endedSessions().departureOf(node.id());
         boolean mayHaveDisk = isMember && !node.isLegacy();
         boolean isStillMissing = !mayHaveDisk
-                && previous.filter(it -> it.isMissingFrom(bootstrap)).isPresent();
+                && previous.filter(it -> it.hasDisk && it.isMissingFrom(bootstrap))
+                        .isPresent();
         boolean hasDisk = kind != Kind.RETIRED && (isStillMissing || (mayHaveDisk && bootstrap.hasDisks()));
         if (!hasDisk && (kind == Kind.STOPPED || kind == Kind.RETIRED)) {
             // A member that finishes after others have failed shows that those failures did not stop the cluster.
@@ -66,14 +74,16 @@ public record Departure(
         if (isStillMissing || isRestartLoop) {
             since = previous.orElseThrow().since;
         }
-        NodeDetails details = node.details();
         return new Departure(
                 kind, bootstrap.epoch(), since, now, hasDisk, details.address(), details.software(), failure);
     }
 
-    /** Returns whether the cluster waits for this node until it is a member again, or an operator retires it. */
+    /**
+     * Returns whether the cluster waits for this node until it is a member again, or an operator retires it. A reset
+     * may be a mistake, so the members that it has stopped are missing until another cluster begins to form.
+     */
     public boolean isMissingFrom(Bootstrap bootstrap) {
-        return hasDisk && epoch == bootstrap.epoch();
+        return (hasDisk || (kind == Kind.RESET && bootstrap.isOpen())) && epoch == bootstrap.epoch();
     }
 
     /** Returns whether the node's session is the restart after this failure, rather than a later use of its ID. */
@@ -83,7 +93,7 @@ public record Departure(
                 && endedAt.plus(MIN_STABLE_RUN).isAfter(node.joinedAt());
     }
 
-    /** Returns the record of the stopped node that is about to form the cluster again in a new epoch (S4). */
+    /** Returns the record of a stopped member whose cluster forms again in a new epoch (S4). */
     Departure recoveringIn(long newEpoch) {
         return new Departure(Kind.STOPPED, newEpoch, since, endedAt, true, address, software, "");
     }

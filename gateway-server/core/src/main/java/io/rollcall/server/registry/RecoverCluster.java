@@ -52,11 +52,13 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         }
         draft.removeLegacyNodes(now);
         draft.set(new Bootstrap(Math.max(current.epoch(), memberOfEpoch) + 1, bootstrapNode, true, true), now);
-        if (before.live(id).isEmpty()) { // The cluster stays down, instead of empty, until this node is ready.
-            long epoch = draft.state().bootstrap().epoch();
+        // The recovery is not complete until the other members have rejoined, or have been replaced or retired (H1).
+        long epoch = draft.state().bootstrap().epoch();
+        for (NodeId member : before.endedSessions().byNode().keySet()) {
             before.endedSessions()
-                    .departureOf(id)
-                    .ifPresent(last -> draft.replaceDeparture(id, last.recoveringIn(epoch)));
+                    .departureOf(member)
+                    .filter(last -> before.live(member).isEmpty() && (member.equals(id) || last.isMissingFrom(current)))
+                    .ifPresent(last -> draft.replaceDeparture(member, last.recoveringIn(epoch)));
         }
         return draft.state();
     }

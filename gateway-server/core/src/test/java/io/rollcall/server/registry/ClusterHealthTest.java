@@ -60,8 +60,8 @@ class ClusterHealthTest {
             etcd 3, stop 3, revoke 3                                | healthy 2/2  |
             etcd 3, revoke 3                                        | healthy 2/2  |
             etcd 3, crash 1 2 3, reset 1                            | empty 0/0    |
-            etcd 3, stop 1 2 3, force 2                             | down 0/1     | stopped
-            etcd 3, stop 1 2 3, force 2, join 2, ready 2            | healthy 1/1  |
+            etcd 3, stop 1 2 3, force 2                             | down 0/3     | stopped
+            etcd 3, stop 1 2 3, force 2, join 2, ready 2            | degraded 1/3 | stopped
             etcd 3, legacy 7, stop 7                                | healthy 3/3  |
             ratis 3, stop 1                                         | degraded 2/3 | stopped
             ratis 3, suspect 1 2                                    | down 1/3     | no_heartbeats
@@ -93,6 +93,10 @@ class ClusterHealthTest {
             etcd 3, crash 3, legacy 3, stop 3                       | degraded 2/3 | stopped
             memory 3, unready 3, expire 1 2, stop 3                 | down 0/2     | no_heartbeats
             memory 2, expire 2, stop 1, join 1, stop 1              | empty 0/0    |
+            etcd 3, reset 1, stop 1 2 3                             | down 0/3     | cluster_reset
+            etcd 3, reset 1, stop 1 2 3, join 1                     | forming 0/1  |
+            etcd 3, reset 1, stop 1 2 3, force 1                    | down 0/3     | stopped
+            etcd 3, reset 1, stop 1 2 3, remove 1 2 3               | empty 0/0    |
             legacy 1                                                | healthy 1/1  |
             legacy 1 2, expire 1, forget 1                          | healthy 1/1  |
             service 1 2, crash 1                                    | degraded 1/2 | server_failed

@@ -123,7 +123,7 @@ class HealthSituationsIT {
         Machine replacement = fleet.machine("restored", 3);
         fleet.awaitHealthy("restored", 3);
         fleet.loseHostAndRestore();
-        expect("restored", "degraded", 2, 3, "join-token create", () -> {
+        expect("restored", "degraded", 2, 3, "the gateway refuses ID 3 from 127.0.0.1", () -> {
             MonitoredFleet.enroll(fleet.token("restored", 3), replacement.volume.resolve("credentials"));
             assertRepaired("restored", List.of(members.get(0), members.get(1), replacement));
         });

@@ -156,7 +156,8 @@ final class ChangeDescriber {
                 return Clause.ofCluster(
                         "was adopted from a returning member of " + epoch + ", which voided any bootstrap grant");
             }
-            return Clause.ofCluster((method.equals("RequestEpoch") ? "had no ready member left and " : "")
+            String cause = method.equals("RequestEpoch") ? "had no ready member left and " : "";
+            return Clause.ofCluster((method.equals("ResetBootstrap") ? "was reset and " : cause)
                     + "began waiting for a bootstrap node in " + epoch);
         }
         if (method.equals("RecoverCluster")) {

@@ -72,8 +72,8 @@ public final class Remedies {
             case EPOCH_MISMATCH -> "the cluster was already reset; check the current epoch";
             case TOO_MANY_NODES -> "stop or evict unused nodes, or raise quota-nodes";
             case EPOCH_ENDED ->
-                "a node that was never ready starts over automatically; restart any other node, and if it has a disk,"
-                        + " first make sure that the new epoch is intended and delete the node's storage";
+                "a node that was never ready starts over automatically; keep any other node's data. If the new epoch is intended,"
+                        + " move that data aside and restart the node; otherwise, read 'rollcall volume recover --help'";
             case EPOCH_UNKNOWN -> "check whether the gateway has lost its data, or the node uses the wrong namespace";
             case BOOTSTRAP_PENDING -> "wait until the bootstrap node has reported ready";
             case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or raise quota-node-ids";

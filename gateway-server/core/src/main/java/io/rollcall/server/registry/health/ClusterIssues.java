@@ -42,7 +42,8 @@ public record ClusterIssues(
 
     private static final Duration SLOW_ELECTION = Duration.ofMinutes(1);
     private static final Set<Reason> ABSENCES = Set.of(Reason.SERVER_FAILED, Reason.NO_HEARTBEATS, Reason.STOPPED);
-    private static final String READ_LOG = "read the log on that machine (with systemd: journalctl -u 'rollcall-*')";
+    private static final String READ_LOG =
+            "read the log on each affected machine (with systemd: journalctl -u 'rollcall-*')";
 
     /** @param explained the IDs of the nodes for whose absence the caller knows a more specific cause */
     public List<Issue> find(Set<Integer> explained) {
@@ -91,6 +92,7 @@ public record ClusterIssues(
                 switch (reason) {
                     case SERVER_FAILED -> "the server failed on " + subject;
                     case NO_HEARTBEATS -> subject + " stopped sending heartbeats";
+                    case CLUSTER_RESET -> "a reset has stopped " + subject;
                     case STOPPED -> subject + " went offline";
                     case CANNOT_START -> subject + " cannot start the server";
                     case CANNOT_SERVE -> subject + " cannot serve";
@@ -118,12 +120,13 @@ public record ClusterIssues(
     }
 
     private String consequence(Reason reason, int nodes) {
+        String effect = cluster.health() == Health.DOWN
+                ? "the cluster cannot serve its clients"
+                : "the cluster has fewer nodes than it should";
         if (reason != Reason.NO_HEARTBEATS) {
-            return cluster.health() == Health.DOWN
-                    ? "the cluster cannot serve its clients"
-                    : "the cluster has fewer nodes than it should";
+            return effect;
         }
-        return "a silent node may only have lost the gateway, but other nodes no longer find it once its lease expires"
+        return effect + ", unless the silent nodes have only lost the gateway"
                 + (MassFailure.meetsThreshold(nodes, cluster.expected())
                         ? "; so many are silent that only 1% of the nodes expire at a time"
                         : "");
@@ -138,6 +141,8 @@ public record ClusterIssues(
             case STOPPED -> "start the node with its data; if it does not start, " + READ_LOG;
             case CANNOT_START, NO_READY_MEMBER ->
                 "start all members that have the cluster's data; if they are running, " + READ_LOG;
+            case CLUSTER_RESET ->
+                "start no empty node until you know that this was intended, because it would create an empty cluster; the members keep their data";
             case EARLIER_EPOCH ->
                 "the node must register again in the current epoch; if it belongs to the old cluster, keep its data, and stop it";
             default -> "check that the members can reach each other, and " + READ_LOG;
@@ -148,8 +153,10 @@ public record ClusterIssues(
         boolean hasDisks = cluster.state().bootstrap().hasDisks();
         if (hasDisks && cluster.health() == Health.DOWN) {
             return "do not reset the cluster, which would give up its data; replace a lost machine with an empty one that has the same node ID;"
-                    + " if too few members are left for that, and they use 'rollcall run', read 'rollcall volume recover --help',"
+                    + " if a majority is lost, and the members use 'rollcall run', read 'rollcall volume recover --help',"
                     + " which gives up the writes that the chosen member lacks";
+        } else if (reason == Reason.CLUSTER_RESET) {
+            return "after a mistake, read 'rollcall volume recover --help', which keeps one member's data and gives up the others'";
         } else if (!ABSENCES.contains(reason)) {
             return "";
         } else if (hasDisks && cluster.awaitedMembers().anyMatch(node -> node.id() == ids.get(0))) {

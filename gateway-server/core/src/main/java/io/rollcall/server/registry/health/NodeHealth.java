@@ -32,6 +32,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         SERVER_FAILED,
         NO_HEARTBEATS,
         STOPPED,
+        CLUSTER_RESET,
         CANNOT_START,
         CANNOT_SERVE,
         REJOINING,
@@ -62,9 +63,11 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
                 switch (departure.kind()) {
                     case FAILED -> Reason.SERVER_FAILED;
                     case SILENT -> Reason.NO_HEARTBEATS;
+                    case RESET -> Reason.CLUSTER_RESET;
                     case STOPPED, RETIRED -> Reason.STOPPED;
                 };
-        NodeState state = reason == Reason.STOPPED ? NodeState.OFFLINE : NodeState.FAILED;
+        NodeState state =
+                reason == Reason.STOPPED || reason == Reason.CLUSTER_RESET ? NodeState.OFFLINE : NodeState.FAILED;
         return new NodeHealth(id.value(), state, reason, departure.since(), departure.address(), departure.failure());
     }
 

@@ -113,7 +113,7 @@ class StoredFormatTest {
 
     @Test
     void h1_eachKindOfDeparture_roundTrips() throws IOException {
-        for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RETIRED")) {
+        for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RESET", "RETIRED")) {
             Departure departure = new Departure(
                     Departure.Kind.valueOf(kind), 2, AT, Instant.EPOCH, true, "10.0.0.7:5000", "etcd", "status 1");
             SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure);
