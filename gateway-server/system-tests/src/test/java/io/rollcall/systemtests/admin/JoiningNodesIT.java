@@ -132,7 +132,7 @@ class JoiningNodesIT {
                             "node 1 became unready",
                             "node 1 remained the leader when the conflict ended",
                             "RegisterNode request from node 2 was refused",
-                            "make sure that the new epoch is intended"));
+                            "keep any other node's data. If the new epoch is intended"));
         }
     }
 

@@ -56,6 +56,10 @@ class HealthSituationsIT {
             fleet = started;
             aMemberIsStopped();
             aReplacementIsRefusedAfterARestore();
+            // These must stay quiet for as long as the later situations need to raise their alerts.
+            aRollingRestart();
+            aScaleDown();
+            aTrainingJobFinishes_andALegacyNodeRuns();
             aMemberIsInARestartLoop();
             aMachineIsLost();
             allServersCrash_besideAListedService();
@@ -63,9 +67,6 @@ class HealthSituationsIT {
             allMachinesDie();
             ratisLosesItsQuorum();
             anInMemoryClusterWaits();
-            aRollingRestart();
-            aScaleDown();
-            aTrainingJobFinishes_andALegacyNodeRuns();
 
             for (Situation situation : situations) {
                 awaitShown(situation);
