@@ -42,9 +42,9 @@ final class RefusedNodes {
 
     /**
      * @param summary has {@code %s} in place of the nodes
-     * @param stranger the caller's address if its key is not the recorded machine's, and otherwise empty
+     * @param source the caller's address if its key is not the recorded machine's, and otherwise empty
      */
-    private record Finding(int node, String summary, Instant since, String stranger) {}
+    private record Finding(int node, String summary, Instant since, String source) {}
 
     /** @param refused the nodes that have a recent refusal, from which some may have recovered */
     RefusedNodes(Diagnoses diagnoses, NamespaceName namespace, ClusterHealth cluster, Set<NodeId> refused) {
@@ -105,9 +105,9 @@ final class RefusedNodes {
         Optional<Problem> problem =
                 diagnoses.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
         // The node's name belongs to the recorded machine, and would send the operator to the wrong one.
-        String stranger = findings.get(0).stranger().replaceFirst(":\\d+$", "");
+        String source = findings.get(0).source().replaceFirst(":\\d+$", "");
         String others = ids.size() > 1 ? ", and " + (ids.size() - 1) + " more" : "";
-        String subject = stranger.isEmpty() ? Issue.naming(ids) : "ID " + ids.get(0) + " from " + stranger + others;
+        String subject = source.isEmpty() ? Issue.naming(ids) : "ID " + ids.get(0) + " from " + source + others;
         return new Issue(
                 severity,
                 "refused",
