@@ -298,7 +298,7 @@ class RenewalTest(FakeEnrollmentCase):
             serial = x509.load_pem_x509_certificate((self.directory / "cert.pem").read_bytes()).serial_number
             with connections.preferred() as connection:
                 renew_now(self.directory)
-                ((_, header),) = connection.metadata(True)
+                ((_, header),) = connection.prepare_call(True)
             self.assertEqual(serial, json.loads(decode(header.split(".")[1]))["serial"])
 
     def test_a_read_only_directory_is_only_reloaded(self):

@@ -22,6 +22,10 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
+# How many seconds a new connection is kept although calls time out, because its handshake may wait at the gateway.
+_HANDSHAKE_TIMEOUT = 10.0
+# A new connection that fails after this many seconds counts as a timeout. An overloaded gateway refuses it after 8 s.
+_SLOW_HANDSHAKE = 6.0
 # How long a refused stream waits for the renewal of its credentials before it reports an outage, in seconds.
 _STREAM_RENEWAL_TIMEOUT = 3.0
 _REFUSED_CREDENTIALS = ("UNAUTHENTICATED", "UNAVAILABLE")  # A refused TLS handshake is a permanent UNAVAILABLE.
@@ -66,7 +70,7 @@ class Attempts:
     def start(self, connection: Connection, timeout: float) -> None:
         connection.begin_call()
         self._cleanup.enter_context(connection)
-        metadata = connection.metadata(self._method.needs_token)
+        metadata = connection.prepare_call(self._method.needs_token)
 
         def send() -> None:
             future = _unary(connection, self._method).future(self._request, timeout=timeout, metadata=metadata)
@@ -188,18 +192,20 @@ class Calls:
         stub = connection.channel.stream_stream(
             KEEP_ALIVE.path, pb.HeartbeatRequest.SerializeToString, KEEP_ALIVE.reply.FromString
         )
-        return stub(requests, metadata=connection.metadata(True))
+        return stub(requests, metadata=connection.prepare_call(True))
 
     def watch(self, connection: Connection, request: pb.WatchNodesRequest) -> Any:
         """Opens a watch stream."""
         stub = connection.channel.unary_stream(
             WATCH_NODES.path, pb.WatchNodesRequest.SerializeToString, WATCH_NODES.reply.FromString
         )
-        return stub(request, metadata=connection.metadata(True))
+        return stub(request, metadata=connection.prepare_call(True))
 
     def record_reply(self, connection: Connection, reply: Any) -> None:
         """Marks the connection as working, and passes the reply's namespace revision to the observers."""
-        connection.has_responded = True
+        if not connection.has_responded or connection.missed_deadlines:
+            connection.has_responded = True
+            self.connections.discard_unanswered()
         connection.missed_deadlines = 0
         revision = Revision._of(reply)
         previous = self.position.advance(revision)
@@ -228,8 +234,11 @@ class Calls:
             return GatewayError(
                 str(failure), "UNAVAILABLE", reason=failure.reason, retry_after=failure.retry_after, is_transient=True
             )
+        connection.has_responded |= failure.reason is not None
         needs_renewal = failure.code == "UNAUTHENTICATED"
-        if failure.code == "DEADLINE_EXCEEDED":
+        if _is_slow_handshake(connection, error):  # A diagnosis would add another handshake to the gateway's load.
+            self.connections.fail_over_from(connection, is_dead=True, try_each_address=True)
+        elif failure.code == "DEADLINE_EXCEEDED":
             self.record_missed_deadline(connection)
         elif failure.reason == "GATEWAY_BEHIND":
             # The gateway's state is too old. Close the connection, because a load balancer or a host name with several
@@ -269,18 +278,25 @@ class Calls:
         so timeouts may be the only sign that the connection is broken.
         """
         connection.missed_deadlines += 1
-        is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES
+        is_new = not connection.has_responded and connection.age < _HANDSHAKE_TIMEOUT
+        is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES and not is_new
         self.connections.fail_over_from(connection, is_dead, try_each_address=True)
+
+
+def _is_slow_handshake(connection: Connection, error: grpc.RpcError) -> bool:
+    is_transport_failure = error.code() == grpc.StatusCode.UNAVAILABLE and not error.trailing_metadata()
+    return is_transport_failure and not connection.has_responded and connection.age >= _SLOW_HANDSHAKE
 
 
 def _explain(connection: Connection, error: grpc.RpcError) -> GatewayError:
     failure = connection.failure(error)
-    if failure.code != "DEADLINE_EXCEEDED" or connection.has_responded:
+    is_timeout = failure.code == "DEADLINE_EXCEEDED" or _is_slow_handshake(connection, error)
+    if not is_timeout or connection.has_responded:
         return failure
     return GatewayError(
         f"gateway {connection.target} did not respond in time (DEADLINE_EXCEEDED): check that a gateway runs at this"
-        " address and that no firewall is dropping the traffic",
-        failure.code,
+        " address, that it is not overloaded, and that no firewall is dropping the traffic",
+        "DEADLINE_EXCEEDED",
     )
 
 

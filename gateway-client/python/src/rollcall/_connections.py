@@ -4,6 +4,7 @@ import hashlib
 import logging
 import os
 import threading
+import time
 from typing import Callable, Dict, List, Optional, Sequence, Set, Tuple
 from urllib.parse import quote
 
@@ -62,6 +63,7 @@ class Connection:
         self.channel = channel
         self.has_responded = False
         self.missed_deadlines = 0
+        self._first_call_at: Optional[float] = None
         self._token = token
         self._lock = threading.Lock()
         self._calls = 0
@@ -76,7 +78,15 @@ class Connection:
         """Converts the gRPC error of a call or stream on this connection into a GatewayError."""
         return GatewayError._of(error, self.target, self._token.path)
 
-    def metadata(self, needs_token: bool) -> Tuple[Tuple[str, str], ...]:
+    @property
+    def age(self) -> float:
+        """The seconds since the first call, which has opened the TCP connection."""
+        return 0.0 if self._first_call_at is None else time.monotonic() - self._first_call_at
+
+    def prepare_call(self, needs_token: bool) -> Tuple[Tuple[str, str], ...]:
+        """Returns the metadata of a call that is about to be sent."""
+        if self._first_call_at is None:
+            self._first_call_at = time.monotonic()
         return (self._token.header(),) if needs_token else ()
 
     def begin_call(self) -> None:
@@ -329,6 +339,15 @@ class Connections:
             if is_dead:
                 del self._open[failed]
         if is_dead:
+            connection.retire()
+
+    def discard_unanswered(self) -> None:
+        """Closes the connections that have timed out and never responded. gRPC would keep repeating their handshakes."""
+        with self._lock:
+            left = [each for each in self._open.values() if each.missed_deadlines and not each.has_responded]
+            for connection in left:
+                del self._open[connection.endpoint]
+        for connection in left:
             connection.retire()
 
     def dial_alternatives_to(self, connection: Connection) -> List[Connection]:

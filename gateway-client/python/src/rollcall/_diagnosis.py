@@ -70,6 +70,15 @@ def diagnose(endpoint: Endpoint, credentials: NodeCredentials, server_name: Opti
         return Fault(f"gateway {target} is unreachable: {e}", True)
 
 
+def accepts_connections(target: str, canceled: threading.Event) -> bool:
+    """Returns whether a TCP connection succeeds. gRPC reports a slow server and dropped packets alike."""
+    try:
+        with connect(target, proxy_for(target), Deadline(_TIMEOUT, canceled)):
+            return True
+    except OSError:
+        return False
+
+
 @contextlib.contextmanager
 def _handshake(endpoint: Endpoint, context: ssl.SSLContext, name: str, deadline: Deadline) -> Iterator[ssl.SSLSocket]:
     with connect(endpoint.address, proxy_for(endpoint.target), deadline) as connection:

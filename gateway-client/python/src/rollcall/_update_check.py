@@ -5,6 +5,7 @@ import threading
 
 from ._backoff import jitter
 from ._calls import HEALTH_CHECK, Calls
+from ._diagnosis import accepts_connections
 from ._errors import GatewayError
 from ._hosts import address_list
 from ._renewal import Renewal
@@ -17,6 +18,9 @@ _REPORT_DELAY = 15.0
 # The numbers of missed checks before the first renewal of an outage, and between the later ones.
 _FIRST_RENEWAL = 2
 _RENEWAL_INTERVAL = 8
+# The number of timeouts per renewal, which covers at least five minutes. A gateway that accepts connections but does
+# not respond is most likely overloaded, and renewals would add to that.
+_TIMEOUTS_PER_RENEWAL = 11
 
 
 class UpdateCheck:
@@ -28,6 +32,7 @@ class UpdateCheck:
     def __init__(self, renewal: Renewal, calls: Calls) -> None:
         self._renewal = renewal
         self._calls = calls
+        self._timeouts = 0
         self._missed_checks = 0
         self._next_renewal = _FIRST_RENEWAL
         self._thread = threading.Thread(target=self._run, name="rollcall-update-check", daemon=True)
@@ -42,7 +47,8 @@ class UpdateCheck:
                     delay = _REPORT_DELAY
             except Exception as e:  # pylint: disable=broad-except
                 # Sessions and watches report an outage themselves.
-                level = logging.DEBUG if self._missed_checks or self._renewal.closed.is_set() else logging.WARNING
+                is_expected = self._missed_checks or self._timeouts or self._renewal.closed.is_set()
+                level = logging.DEBUG if is_expected else logging.WARNING
                 _log.log(level, "Cannot fetch the gateways' current addresses and CAs; will retry: %s", e)
 
     def check(self) -> bool:
@@ -52,16 +58,28 @@ class UpdateCheck:
             reply = self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest(enrollment_version=version))
         except GatewayError as e:
             # The node port may have moved while the enrollment port has not, or its address may have been corrected.
-            self._missed_checks += 1
-            if self._missed_checks < self._next_renewal or e.retry_after is not None:
+            if not self._count_failure(e) or e.retry_after is not None:
                 raise
             self._renewal.renew_now()
             self._next_renewal = self._missed_checks + _RENEWAL_INTERVAL
             return False
-        self._missed_checks, self._next_renewal = 0, _FIRST_RENEWAL
+        self._timeouts, self._missed_checks, self._next_renewal = 0, 0, _FIRST_RENEWAL
         if reply.renewal_addresses:
             self._renewal.renew_now(address_list(list(reply.renewal_addresses)))
         return self._renewal.state().version != version
+
+    def _count_failure(self, failure: GatewayError) -> bool:
+        """Returns whether a renewal is due."""
+        if not self._is_slow(failure):
+            self._missed_checks += 1
+            return self._missed_checks >= self._next_renewal
+        self._missed_checks, self._next_renewal = 0, _FIRST_RENEWAL
+        self._timeouts += 1
+        return self._timeouts % _TIMEOUTS_PER_RENEWAL == 0
+
+    def _is_slow(self, failure: GatewayError) -> bool:
+        targets, closed = self._calls.connections.targets, self._renewal.closed
+        return failure.code == "DEADLINE_EXCEEDED" and any(accepts_connections(target, closed) for target in targets)
 
     def join(self) -> None:
         """Waits for the thread. Close the renewal and the connections first, which cancels a check in flight."""

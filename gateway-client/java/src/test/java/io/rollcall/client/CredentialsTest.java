@@ -514,7 +514,7 @@ class CredentialsTest {
                 .findFirst()
                 .orElseThrow();
         TlsDialer dialer = new TlsDialer(NodeCredentials.fromDirectory(directory), null, CallLimits.DEFAULT, List.of());
-        ServerChannel server = new ServerChannel(address, dialer);
+        ServerChannel server = new ServerChannel(address, dialer, System::nanoTime);
         try {
             var stub = GatewayServiceGrpc.newBlockingStub(server.channel());
             assertThat(stub.healthCheck(HealthCheckRequest.getDefaultInstance()).getStatus())

@@ -257,7 +257,7 @@ public final class ChannelPool implements AutoCloseable {
         }
         Dialer dialer = Objects.requireNonNull(current);
         return addresses.stream()
-                .map(address -> new ServerChannel(address, dialer))
+                .map(address -> new ServerChannel(address, dialer, nanoClock))
                 .toList();
     }
 
@@ -350,7 +350,7 @@ public final class ChannelPool implements AutoCloseable {
         Dialer dialer = Objects.requireNonNull(current, "preferred() must be called first");
         return channels.computeIfAbsent(target, address -> {
             hostOf(address).refresh();
-            return new ServerChannel(address, dialer);
+            return new ServerChannel(address, dialer, nanoClock);
         });
     }
 

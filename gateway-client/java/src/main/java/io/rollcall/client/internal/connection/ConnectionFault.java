@@ -3,10 +3,12 @@ package io.rollcall.client.internal.connection;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.credentials.GatewayTrustManager;
 import io.rollcall.tls.HostNames;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +70,15 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether a server accepted the TCP connection, which then ended without an error that names a cause. */
+    static boolean isUnanswered(Status status) {
+        return causes(status.getCause()).stream()
+                .noneMatch(cause -> cause instanceof ConnectException
+                        || cause instanceof NoRouteToHostException
+                        || cause instanceof UnresolvedAddressException
+                        || (cause instanceof SSLException && !(cause instanceof SslHandshakeTimeoutException)));
     }
 
     /** Returns whether a call failed because its certificate or token was refused. */

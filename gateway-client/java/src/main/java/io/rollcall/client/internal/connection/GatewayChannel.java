@@ -128,7 +128,9 @@ public final class GatewayChannel extends Channel {
             GatewayException failure = server.describe(new StatusRuntimeException(status, trailers));
             // An idle stream can reach its deadline even though the gateway is healthy, so do not count a stream's
             // timeout as a failure of the gateway.
-            if (!isStream || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+            if (!isStream
+                    || status.getCode() != Status.Code.DEADLINE_EXCEEDED
+                    || LostConnectionInterceptor.UNANSWERED.equals(status.getDescription())) {
                 calls.recordFailure(server, status.getCode(), Failures.isBehind(failure));
             }
             return status.withDescription(failure.getMessage());

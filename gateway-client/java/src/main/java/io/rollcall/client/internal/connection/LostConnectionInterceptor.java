@@ -9,20 +9,35 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reports every lost connection as UNAVAILABLE, which is the status that makes the client retry at the next address.
  * Without this interceptor, grpc-netty 1.83 reports UNKNOWN ("channel closed") if the connection breaks while a request
  * is being written.
  *
+ * <p>An overloaded gateway closes a new connection after several seconds. That is reported as DEADLINE_EXCEEDED, so that
+ * the client backs off, and does not conclude that the gateway is gone.
+ *
+ * @param hasWaited whether the call began on a new connection, and that connection is now several seconds old
  * @param onUnavailable runs when a call fails with UNAVAILABLE and no trailers, before the caller is notified
  */
-record LostConnectionInterceptor(Runnable onUnavailable) implements ClientInterceptor {
+record LostConnectionInterceptor(BooleanSupplier hasWaited, Runnable onUnavailable) implements ClientInterceptor {
+    /** The description of a DEADLINE_EXCEEDED that concerns the connection, and not the deadline of the call. */
+    static final String UNANSWERED = "the gateway did not respond on a new connection";
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         ClientCall<Q, R> call = next.newCall(method, options);
         return GuardedInterceptor.withListener(call, listener -> new SimpleForwardingClientCallListener<>(listener) {
+            private boolean hasResponded;
+
+            @Override
+            public void onHeaders(Metadata headers) {
+                hasResponded = true;
+                super.onHeaders(headers);
+            }
+
             @Override
             public void onClose(Status status, Metadata trailers) {
                 Status reported = corrected(status);
@@ -31,6 +46,11 @@ record LostConnectionInterceptor(Runnable onUnavailable) implements ClientInterc
                 if (reported.getCode() == Status.Code.UNAVAILABLE
                         && trailers.keys().isEmpty()) {
                     onUnavailable.run();
+                    if (!hasResponded && hasWaited.getAsBoolean() && ConnectionFault.isUnanswered(reported)) {
+                        reported = Status.DEADLINE_EXCEEDED
+                                .withDescription(UNANSWERED)
+                                .withCause(status.getCause());
+                    }
                 }
                 super.onClose(reported, trailers);
             }

@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -195,6 +196,14 @@ public final class RetryingCalls {
     /** Returns the validity periods of the client's certificate and token. */
     public List<Validity> credentials() {
         return pool.credentials();
+    }
+
+    /** Returns whether any gateway address accepts a TCP connection. Blocks for up to the connect timeout of each. */
+    public boolean isAnyPortOpen() {
+        return pool.targets().stream()
+                .flatMap(target -> Stream.concat(
+                        Stream.of(target), target.resolve().stream().skip(1)))
+                .anyMatch(target -> target.acceptsConnections(limits.connectTimeoutMillis()));
     }
 
     /** Returns the channel that the next call will use. */

@@ -9,9 +9,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.GatewayException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The channel to one gateway address. Tracks failed calls to decide when to reconnect. Thread-safe. */
@@ -23,6 +26,16 @@ public final class ServerChannel {
      */
     private static final int MAX_MISSED_DEADLINES = 2;
 
+    /**
+     * How long a new connection is kept although calls time out, because its handshake may be waiting at the gateway.
+     * This is also Netty's limit for the handshake. A longer one would delay the failover behind a load balancer.
+     */
+    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Longer than the TCP connect timeout, and shorter than the 8 s after which an overloaded gateway refuses. */
+    static final Duration SLOW_HANDSHAKE = Duration.ofSeconds(6);
+
+    private final LongSupplier nanoClock;
     private final Target target;
     private final Dialer dialer;
     private final AtomicInteger missedDeadlines = new AtomicInteger();
@@ -33,7 +46,11 @@ public final class ServerChannel {
     private volatile ManagedChannel channel;
     private volatile boolean isRetired;
 
-    public ServerChannel(Target target, Dialer dialer) {
+    /** The time at which the latest connection was requested, or null once the gateway has responded on it. */
+    private volatile @Nullable Long connectingSince;
+
+    public ServerChannel(Target target, Dialer dialer, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.target = target;
         this.channel = dialer.dial(target);
         this.dialer = dialer;
@@ -45,17 +62,34 @@ public final class ServerChannel {
 
     /** Returns the channel for one call. The result must not be kept, because a failure replaces the channel. */
     public Channel channel() {
-        ManagedChannel previous = channel;
-        if (previous.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            reconnect(previous);
-        }
+        reconnectIfFailed(channel);
         ManagedChannel current = channel;
-        return ClientInterceptors.intercept(current, new LostConnectionInterceptor(() -> {
+        recordIfIdle(current);
+        Long since = current.getState(false) == ConnectivityState.READY ? null : connectingSince;
+        BooleanSupplier hasWaited = () -> since != null && hasElapsed(since, SLOW_HANDSHAKE);
+        return ClientInterceptors.intercept(current, new LostConnectionInterceptor(hasWaited, () -> {
             // A call can fail before its channel has entered the TRANSIENT_FAILURE state.
             if (current.getState(false) != ConnectivityState.READY) {
                 reconnect(current);
             }
         }));
+    }
+
+    /** An idle channel opens a connection when it is next used. */
+    private void recordIfIdle(ManagedChannel used) {
+        if (used.getState(false) == ConnectivityState.IDLE) {
+            connectingSince = nanoClock.getAsLong();
+        }
+    }
+
+    private boolean hasElapsed(long since, Duration time) {
+        return nanoClock.getAsLong() - since >= time.toNanos();
+    }
+
+    private void reconnectIfFailed(ManagedChannel used) {
+        if (used.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            reconnect(used);
+        }
     }
 
     /**
@@ -73,6 +107,7 @@ public final class ServerChannel {
             }
             replaced.removeIf(ManagedChannel::isTerminated);
             replaced.add(failed);
+            missedDeadlines.set(0);
             channel = dialer.dial(target);
         }
         failed.shutdown();
@@ -80,6 +115,7 @@ public final class ServerChannel {
 
     /** Starts to connect, and runs the action once the connection is ready, has failed or was closed. */
     void afterConnecting(Runnable action) {
+        recordIfIdle(channel);
         afterConnecting(channel, action);
     }
 
@@ -107,13 +143,24 @@ public final class ServerChannel {
     }
 
     void recordResponse() {
+        connectingSince = null;
         missedDeadlines.set(0);
     }
 
     void recordFailure(Status.Code code) {
-        if (code == Status.Code.DEADLINE_EXCEEDED && missedDeadlines.incrementAndGet() >= MAX_MISSED_DEADLINES) {
-            missedDeadlines.set(0);
-            reconnect(channel);
+        if (code != Status.Code.DEADLINE_EXCEEDED) {
+            return;
+        }
+        ManagedChannel current = channel;
+        Long since = connectingSince;
+        boolean isNew = since != null && !hasElapsed(since, HANDSHAKE_TIMEOUT);
+        if (missedDeadlines.incrementAndGet() >= MAX_MISSED_DEADLINES && !isNew) {
+            reconnect(current);
+        } else if (current.getState(false) == ConnectivityState.CONNECTING) {
+            current.notifyWhenStateChanged(ConnectivityState.CONNECTING, () -> {
+                missedDeadlines.set(0); // They say nothing about a connection that has just become ready.
+                reconnectIfFailed(current); // Otherwise gRPC would keep connecting, even after a failover.
+            });
         }
     }
 

@@ -3,7 +3,10 @@ package io.rollcall.client.internal.connection;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +82,16 @@ public record Target(HostPort address, HostPort endpoint) {
             }
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("target host: '" + host() + "' cannot be resolved", e);
+        }
+    }
+
+    /** Returns whether a TCP connection succeeds within the timeout. */
+    boolean acceptsConnections(int timeoutMillis) {
+        try (Socket socket = new Socket(route().toProxy())) {
+            socket.connect(new InetSocketAddress(host(), port()), timeoutMillis);
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -352,7 +352,13 @@ public final class Enrollment {
             EnrollmentState state = states.get();
             renew(state, addresses(state, given, explicit), true);
         };
-        return new Renewer(states, this::isWritable, renewal, clock, new SystemScheduler(), random);
+        return new Renewer(
+                new PolledState(directory.path(), states),
+                this::isWritable,
+                renewal,
+                clock,
+                new SystemScheduler(),
+                random);
     }
 
     private EnrollmentState requireState() {

@@ -1,9 +1,12 @@
 package io.rollcall.client.internal.enrollment;
 
+import io.grpc.Status;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.GatewayChannel;
+import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.time.Duration;
@@ -35,12 +38,19 @@ public final class UpdateCheck {
 
     private static final int RENEWAL_INTERVAL = 8;
 
+    /**
+     * The number of timeouts per renewal, which covers at least five minutes. A gateway that accepts connections but
+     * does not respond is most likely overloaded, and renewals would add to that.
+     */
+    private static final int TIMEOUTS_PER_RENEWAL = 11;
+
     private final Supplier<Optional<EnrollmentState>> directory;
     private final Function<EnrollmentState, List<String>> gateway;
     private final Consumer<List<String>> renewal;
     private final SessionScheduler scheduler;
     private final RandomGenerator random;
 
+    private int timeouts;
     private int missedChecks;
     private int nextRenewal = FIRST_RENEWAL;
 
@@ -67,9 +77,17 @@ public final class UpdateCheck {
         HealthCheckRequest request = HealthCheckRequest.newBuilder()
                 .setEnrollmentVersion(state.version())
                 .build();
-        return GatewayChannel.callsOf(client)
-                .call(GatewayServiceGrpc.getHealthCheckMethod(), request)
-                .getRenewalAddressesList();
+        RetryingCalls calls = GatewayChannel.callsOf(client);
+        try {
+            return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request)
+                    .getRenewalAddressesList();
+        } catch (GatewayException e) {
+            // A timeout must mean that a gateway is slow, and not that its former addresses drop packets.
+            if (Failures.hasCode(e, Status.Code.DEADLINE_EXCEEDED) && !calls.isAnyPortOpen()) {
+                throw Failures.from(Status.UNAVAILABLE.withCause(e));
+            }
+            throw e;
+        }
     }
 
     void schedule() {
@@ -82,12 +100,22 @@ public final class UpdateCheck {
             directory.get().ifPresent(this::check);
         } catch (RuntimeException e) {
             // Sessions and watches report an outage themselves.
-            if (missedChecks > 0 || Thread.currentThread().isInterrupted()) {
+            if (missedChecks > 0 || timeouts > 0 || Thread.currentThread().isInterrupted()) {
                 log.debug("Cannot reach a gateway to fetch its addresses and CAs", e);
             } else {
                 log.warn("Cannot fetch the gateways' current addresses and CAs; will retry: {}", e.getMessage());
             }
         }
+    }
+
+    /** Returns whether a renewal is due. */
+    private boolean countFailure(GatewayException failure) {
+        if (!Failures.hasCode(failure, Status.Code.DEADLINE_EXCEEDED)) {
+            return ++missedChecks >= nextRenewal;
+        }
+        missedChecks = 0;
+        nextRenewal = FIRST_RENEWAL;
+        return ++timeouts % TIMEOUTS_PER_RENEWAL == 0;
     }
 
     private void check(EnrollmentState state) {
@@ -96,13 +124,14 @@ public final class UpdateCheck {
             addresses = gateway.apply(state);
         } catch (GatewayException e) {
             // The node port may have moved while the enrollment port has not, or its address may have been corrected.
-            if (++missedChecks < nextRenewal || e.retryAfter().isPresent()) {
+            if (!countFailure(e) || e.retryAfter().isPresent()) {
                 throw e;
             }
             renewal.accept(List.of());
             nextRenewal = missedChecks + RENEWAL_INTERVAL;
             return;
         }
+        timeouts = 0;
         missedChecks = 0;
         nextRenewal = FIRST_RENEWAL;
         if (!addresses.isEmpty()) {

@@ -22,7 +22,7 @@ class LostConnectionInterceptorTest {
         ManagedChannel channel =
                 new PlaintextDialer(CallLimits.DEFAULT, List.of()).dial(Target.parse("127.0.0.1:" + gateway.port()));
         Runnable call = () -> GatewayServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(new LostConnectionInterceptor(lost::incrementAndGet))
+                .withInterceptors(new LostConnectionInterceptor(() -> false, lost::incrementAndGet))
                 .healthCheck(HealthCheckRequest.getDefaultInstance());
         try (gateway) {
             gateway.fail();

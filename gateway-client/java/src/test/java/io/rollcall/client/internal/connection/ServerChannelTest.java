@@ -17,21 +17,32 @@ import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.testing.TestPorts;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when the channel to one gateway address opens and closes connections. */
+@SuppressWarnings("try") // The accepted sockets only have to stay open.
 class ServerChannelTest {
+    private final AtomicLong now = new AtomicLong();
     private final AtomicInteger connections = new AtomicInteger();
     private final List<ManagedChannel> dialed = new CopyOnWriteArrayList<>();
     private FakeGateway gateway = startGateway(TestPorts.reserve());
     private final ServerChannel server =
-            new ServerChannel(Target.parse("127.0.0.1:" + gateway.port()), new RecordingDialer());
+            new ServerChannel(Target.parse("127.0.0.1:" + gateway.port()), new RecordingDialer(), now::get);
 
     private final class RecordingDialer implements Dialer {
         @Override
@@ -106,6 +117,7 @@ class ServerChannelTest {
         new HeartbeatStream(server, (stream, cause) -> broken.complete(cause));
         await().until(() -> gateway.openStreamCount() == 1);
 
+        server.recordResponse();
         missTwoDeadlines();
         call();
         assertThat(connections).hasValue(2);
@@ -113,6 +125,63 @@ class ServerChannelTest {
 
         server.shutdownNow();
         assertThat(broken).succeedsWithin(Eventually.TIMEOUT);
+    }
+
+    /** Replaces the gateway with a listener that never responds. */
+    private ServerSocket listenSilently() {
+        gateway.close();
+        // Netty releases the port shortly after the server has closed.
+        return await().ignoreException(BindException.class).until(() -> new ServerSocket(gateway.port(), 50, InetAddress.getLoopbackAddress()), ServerSocket::isBound);
+    }
+
+    @Test
+    void newConnection_survivesMissedDeadlines_untilTheHandshakeTimeout() throws IOException {
+        try (ServerSocket listener = listenSilently()) {
+            new HeartbeatStream(server, (stream, cause) -> {});
+            try (Socket unused = listener.accept()) {
+                now.set(ServerChannel.HANDSHAKE_TIMEOUT.toNanos() - 1);
+                missTwoDeadlines();
+                assertThat(dialed).hasSize(1);
+
+                now.incrementAndGet();
+                server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
+                assertThat(dialed).hasSize(2);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, UNAVAILABLE", "5, UNAVAILABLE", "8, DEADLINE_EXCEEDED"})
+    void newConnection_thatIsClosedAfterAWait_isATimeout(int seconds, String code) throws IOException {
+        CompletableFuture<GatewayException> broken = new CompletableFuture<>();
+        try (ServerSocket listener = listenSilently()) {
+            new HeartbeatStream(server, (stream, cause) -> broken.complete(cause));
+            try (Socket unused = listener.accept()) {
+                now.set(Duration.ofSeconds(seconds).toNanos());
+            }
+            assertThat(broken.join().code()).isEqualTo(code);
+        }
+    }
+
+    @Test
+    void closedPort_isNeverATimeout() {
+        gateway.close();
+        var stub = GatewayServiceGrpc.newBlockingStub(server.channel());
+        now.set(ServerChannel.HANDSHAKE_TIMEOUT.toNanos());
+
+        assertThatThrownBy(() -> stub.healthCheck(HealthCheckRequest.getDefaultInstance()))
+                .hasMessageStartingWith("UNAVAILABLE");
+    }
+
+    @Test
+    void newConnection_thatFailsAfterItsCallsHaveLeft_isNotOpenedAgain() throws IOException {
+        try (ServerSocket listener = listenSilently()) {
+            server.afterConnecting(() -> {});
+            try (Socket unused = listener.accept()) {
+                server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
+            }
+            await().until(() -> dialed.get(0).isShutdown());
+        }
     }
 
     @Test

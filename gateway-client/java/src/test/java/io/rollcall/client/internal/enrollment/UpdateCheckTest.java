@@ -1,6 +1,20 @@
 package io.rollcall.client.internal.enrollment;
 
+import io.grpc.ClientInterceptor;
+import io.rollcall.testing.TestPorts;
+import io.grpc.ClientCall;
+import java.io.IOException;
+import java.net.InetAddress;
+import io.rollcall.client.GatewayException;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.rollcall.client.GatewayClient;
+import java.util.concurrent.TimeUnit;
+import java.net.ServerSocket;
+import io.grpc.MethodDescriptor;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.rollcall.client.EnrollmentException;
@@ -16,6 +30,8 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UpdateCheckTest {
     private final ManualScheduler scheduler = new ManualScheduler();
@@ -23,6 +39,7 @@ class UpdateCheckTest {
     private final List<List<String>> renewals = new ArrayList<>();
     private String installed = "1";
     private String current = "1";
+    private Status failure = Status.UNAVAILABLE;
     private boolean isNodePortUp = true;
     private boolean isEnrollPortUp = true;
 
@@ -49,7 +66,7 @@ class UpdateCheckTest {
 
     private List<String> report(EnrollmentState state) {
         if (!isNodePortUp) {
-            throw Failures.from(Status.UNAVAILABLE);
+            throw Failures.from(failure);
         }
         reports.add(state.version());
         return state.version().equals(current) ? List.of() : List.of("new:8091");
@@ -90,6 +107,44 @@ class UpdateCheckTest {
         run(20);
 
         assertThat(renewals).hasSize(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 20})
+    void aSlowGateway_causesNoRenewalForTenChecks_evenAfterAnOutage(int checksDuringOutage) {
+        isNodePortUp = false;
+        isEnrollPortUp = false;
+        run(checksDuringOutage);
+        renewals.clear();
+
+        isEnrollPortUp = true;
+        failure = Status.DEADLINE_EXCEEDED;
+        run(10);
+        assertThat(renewals).isEmpty();
+        isEnrollPortUp = false;
+        run(11);
+        assertThat(renewals).as("another server may have taken the port").hasSize(1);
+    }
+
+    /** The interceptor produces the timeout that a firewall would cause at a closed port. */
+    @ParameterizedTest
+    @CsvSource({"true, DEADLINE_EXCEEDED", "false, UNAVAILABLE"})
+    void aTimeout_isReportedOnlyIfAPortIsOpen(boolean isOpen, String code) throws IOException {
+        ClientInterceptor timeout = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return next.newCall(method, options.withDeadlineAfter(0, TimeUnit.SECONDS));
+            }
+        };
+        try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                GatewayClient client = GatewayClient.builder()
+                        .target("127.0.0.1:" + (isOpen ? listener.getLocalPort() : TestPorts.reserve()))
+                        .plaintextForTests(1)
+                        .intercept(timeout)
+                        .build()) {
+            assertThatThrownBy(() -> UpdateCheck.report(client, state().orElseThrow()))
+                    .isInstanceOfSatisfying(GatewayException.class, e -> assertThat(e.code()).isEqualTo(code));
+        }
     }
 
     @Test

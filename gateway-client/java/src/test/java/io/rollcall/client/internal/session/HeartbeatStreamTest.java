@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 class HeartbeatStreamTest {
 
     private final FakeGateway gateway = FakeGateway.start();
-    private final ServerChannel server =
-            new ServerChannel(Target.parse(gateway.target()), new PlaintextDialer(CallLimits.DEFAULT, List.of()));
+    private final ServerChannel server = new ServerChannel(
+            Target.parse(gateway.target()), new PlaintextDialer(CallLimits.DEFAULT, List.of()), System::nanoTime);
     private final List<String> reportedCodes = new CopyOnWriteArrayList<>();
     private final HeartbeatStream stream =
             new HeartbeatStream(server, (broken, cause) -> reportedCodes.add(cause.code()));
