@@ -3,12 +3,9 @@ package io.rollcall.bench;
 import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A compiled version of the gateway that can be benchmarked.
@@ -30,13 +27,7 @@ record Build(String name, Path home) {
      * @throws IOException if the checkout has not been built
      */
     static Build at(String name, Path checkout) throws IOException {
-        return new Build(name, find(checkout.toAbsolutePath(), "bench-release"));
-    }
-
-    /** Returns this checkout's release as it runs if nobody has created a class-data archive for it. */
-    static Build withoutClassArchive() throws IOException {
-        Path module = Path.of("gateway-server/distribution").toAbsolutePath();
-        return new Build("gateway without class archive", find(module, "rollcall-\\d.*(?<!\\.gz)"));
+        return new Build(name, checkout.resolve("target/bench-release").toRealPath());
     }
 
     /** Returns the command line of one of the two programs. */
@@ -55,15 +46,5 @@ record Build(String name, Path home) {
             throw new IOException(program + " failed: " + output);
         }
         return Duration.ofNanos(System.nanoTime() - start);
-    }
-
-    private static Path find(Path module, String namePattern) throws IOException {
-        try (Stream<Path> files = Files.list(module.resolve("target"))) {
-            return files.filter(file -> file.getFileName().toString().matches(namePattern))
-                    .findFirst()
-                    .orElseThrow(() -> new NoSuchFileException(namePattern));
-        } catch (NoSuchFileException e) {
-            throw new IOException(module + " has not been built", e);
-        }
     }
 }

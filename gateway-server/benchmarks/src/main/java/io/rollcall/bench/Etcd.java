@@ -65,10 +65,7 @@ final class Etcd implements WatchClient {
     }
 
     static ServerProcess start(Path certs, Path dataDir) throws IOException {
-        return start(certs, dataDir, ServerProcess.freePort());
-    }
-
-    static ServerProcess start(Path certs, Path dataDir, int port) throws IOException {
+        int port = ServerProcess.freePort();
         String url = "https://localhost:" + port;
         String peers = "http://127.0.0.1:" + ServerProcess.freePort();
         Path trusted = Files.writeString(

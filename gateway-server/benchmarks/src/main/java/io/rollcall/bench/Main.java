@@ -85,7 +85,6 @@ public final class Main {
             case "registrations" -> new RegistrationBenchmark(testbed).measure();
             case "watches" -> new WatchBenchmark(testbed).measure();
             case "starts" -> new StartupBenchmark(testbed).measure();
-            case "restarts" -> new RestartBenchmark(testbed).measure();
             case "connections" -> new ConnectionBenchmark(testbed).measure();
             case "memory" -> new MemoryBenchmark(testbed).measure();
             case "scale" -> new ScaleBenchmark(testbed).measure();

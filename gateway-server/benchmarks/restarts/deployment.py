@@ -1,0 +1,193 @@
+"""The gateways and the nodes of one build, for restarts.py."""
+
+import contextlib
+import json
+import os
+import signal
+import ssl
+import subprocess
+import sys
+import threading
+import time
+import urllib.request
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+NAMESPACES, NODES_EACH = 100, 20
+NODES = NAMESPACES * NODES_EACH
+GATEWAY_CORE, *CLIENT_CORES = sorted(os.sched_getaffinity(0))
+PERIOD = 0.1
+"""The period of a CPU limit in seconds, as in Linux's CFS bandwidth control."""
+
+
+def node_port(gateway):
+    """The first gateway has the default ports. The ports for enrollment and peers follow the node port."""
+    return 8090 + 10 * gateway
+
+
+def configure_network():
+    """Must run in a private network namespace. A node that connects to 127.1.x.y then also has that source address."""
+    commands = [
+        "link set lo up",
+        "route add local 127.1.0.0/16 dev lo",
+        # A client also tries to renew at the hosts of its targets, for which the gateway has no certificate.
+        "rule add pref 2 lookup local",
+        "rule del pref 0",
+        f"rule add pref 1 to 127.1.0.0/16 dport {node_port(0) + 1} prohibit",
+    ]
+    subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
+
+
+class Process(subprocess.Popen):
+    """A process on the given cores, which is killed at the end of a ``with`` block."""
+
+    def __init__(self, command, cores, log, environment):
+        self._log = log
+        arguments = ["taskset", "-c", ",".join(map(str, cores)), *map(str, command)]
+        with open(log, "ab") as errors:
+            pipe = subprocess.PIPE
+            super().__init__(arguments, env=environment, stdin=pipe, stdout=pipe, stderr=errors, text=True)
+
+    def read_line(self):
+        line = self.stdout.readline()
+        if not line:
+            raise RuntimeError(f"a process exited with {self.wait()}; see {self._log}")
+        return line
+
+    def cpu_seconds(self):
+        fields = Path(f"/proc/{self.pid}/stat").read_text().rpartition(")")[2].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+    def limit_cpu(self, share):
+        """Stops the process for a part of each period. Unlike a control group, this needs no privileges."""
+
+        def throttle():
+            while self.poll() is None:
+                self.send_signal(signal.SIGCONT)
+                time.sleep(share * PERIOD)
+                self.send_signal(signal.SIGSTOP)
+                time.sleep((1 - share) * PERIOD)
+
+        if share < 1:
+            threading.Thread(target=throttle, daemon=True).start()
+
+    def stop(self):
+        self.kill()
+        self.wait()
+
+    def __exit__(self, *_):
+        self.stop()
+
+
+class Fleet(Process):
+    """Runs the nodes in a file, each of whose lines consists of comma-separated targets and a directory."""
+
+    def count(self, since):
+        """Returns how many nodes are back, and how many have expired, since a time of ``time.monotonic_ns``.
+
+        A node is back if it has had a heartbeat acknowledged, and if its watch, if any, is connected.
+        """
+        print(since, file=self.stdin, flush=True)
+        return tuple(map(int, self.read_line().split()))
+
+
+class Deployment(contextlib.ExitStack):
+    """An installation with default settings. Its processes end with a ``with`` block, and its files remain."""
+
+    def __init__(self, checkout, directory, gateways=1):
+        super().__init__()
+        self.directory = directory
+        self._release = checkout / "target/bench-release"
+        self._config = directory / "config"
+        self._gateways = range(gateways)
+        self._nodes = [directory / f"nodes/{number}" for number in range(NODES)]
+        self._environment = {
+            "PATH": os.environ["PATH"],
+            "PYTHONPATH": f"{checkout}/gateway-client/python/src",
+            "PYTHONDONTWRITEBYTECODE": "1",
+        }
+
+    def start_gateways(self):
+        """Starts without a CPU limit. The first call installs the gateways and enrolls the nodes."""
+        is_new = not self.directory.exists()
+        if is_new:
+            (self.directory / "nodes").mkdir(parents=True)
+            paths = ("--dir", self._config, "--data-dir", self.directory / "data-0")
+            self._run(self._release / "bin/rollcall-gateway", "init", "--dns-name", "localhost", *paths)
+        if len(self._gateways) > 1:
+            self._start_etcd()
+        gateways = [self.start_gateway(number) for number in self._gateways]
+        if is_new:
+            self._enroll()
+        return gateways
+
+    def start_gateway(self, number=0, cpu_limit=1):
+        """Returns when the gateway is ready."""
+        port = node_port(number)
+        command = [self._release / "bin/rollcall-gateway", "serve", f"--config={self._config}/gateway.yaml"]
+        command += ["--host=0.0.0.0", f"--port={port}", f"--enroll-port={port + 1}", f"--console-port={8443 + number}"]
+        command += [f"--data-dir={self.directory}/data-{number}"]
+        if len(self._gateways) > 1:
+            addresses = ",".join(f"localhost:{node_port(other)}" for other in self._gateways)
+            command += ["--store=etcd", "--etcd-endpoints=localhost:2379", f"--etcd-ca={self._config}/etcd.pem"]
+            command += [f"--peer-port={port + 2}", "--advertise-host=localhost", f"--public-addresses={addresses}"]
+            command += [f"--enroll-addresses=localhost:{node_port(0) + 1}"]
+        gateway = self._start(Process, f"gateway-{number}", command, [GATEWAY_CORE])
+        gateway.limit_cpu(cpu_limit)
+        while not gateway.read_line().startswith("Gateway ready"):
+            pass
+        return gateway
+
+    def _start_etcd(self):
+        url, certificate, key = "https://127.0.0.1:2379", self._config / "etcd.pem", self._config / "etcd-key.pem"
+        self._run(
+            *("openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"),
+            *("-subj", "/CN=etcd", "-addext", "subjectAltName=DNS:localhost", "-out", certificate, "-keyout", key),
+        )
+        command = ["etcd", f"--data-dir={self.directory}/etcd", f"--listen-client-urls={url}"]
+        command += [f"--advertise-client-urls={url}", "--enable-grpc-gateway=false"]
+        command += [f"--cert-file={certificate}", f"--key-file={key}"]
+        self._start(Process, "etcd", command, [GATEWAY_CORE])
+
+    def _enroll(self):
+        tokens = []
+        for number in range(NAMESPACES):
+            name = f"tenant-{number}"
+            self._post("namespaces", {"name": name})
+            request = {"node_ids": f"1-{NODES_EACH}", "max_uses": NODES_EACH}
+            tokens += [self._post(f"namespaces/{name}/join-tokens", request)["token"]] * NODES_EACH
+        file = self.directory / "enroll.txt"
+        file.write_text("".join(f"{token} {node}\n" for token, node in zip(tokens, self._nodes)))
+        self._run(sys.executable, HERE / "fleet.py", "enroll", file)
+
+    def _post(self, path, body):
+        secret = json.loads((self._config / "admin.json").read_text())["token"]
+        headers = {"Authorization": f"Bearer {secret}", "Content-Type": "application/json"}
+        request = urllib.request.Request(f"https://localhost:8443/api/v1/{path}", json.dumps(body).encode(), headers)
+        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self._config / "ca.pem"))
+        with urllib.request.build_opener(urllib.request.ProxyHandler({}), tls).open(request) as response:
+            return json.load(response)
+
+    def start_fleet(self, kind, numbers):
+        """Starts the nodes with the given numbers. ``kind`` is java, python or legacy."""
+        file = self.directory / f"{kind}-{numbers[0]}.txt"
+        file.write_text("".join(f"{self._targets(number)} {self._nodes[number]}\n" for number in numbers))
+        if kind == "java":
+            # Real nodes have a CPU each. These share one, which the optimizing compiler must not occupy.
+            options = ["-XX:TieredStopAtLevel=1", "-Xms2g", "-cp", self._release / "lib/rollcall.jar"]
+            command = ["java", *options, HERE / "Fleet.java", file]
+        else:
+            command = [sys.executable, HERE / "fleet.py", kind, file]
+        return self._start(Fleet, kind, command, CLIENT_CORES)
+
+    def _targets(self, node):
+        return ",".join(f"127.1.{node // 250}.{node % 250 + 1}:{node_port(number)}" for number in self._gateways)
+
+    def certificates(self):
+        return {(node / "cert.pem").read_bytes() for node in self._nodes}
+
+    def _start(self, kind, name, command, cores):
+        return self.enter_context(kind(command, cores, self.directory / f"{name}.log", self._environment))
+
+    def _run(self, *command):
+        subprocess.run(list(map(str, command)), env=self._environment, stdout=subprocess.DEVNULL, check=True)
