@@ -120,6 +120,7 @@ public final class ApiPart {
                 interceptors.ofPeerPort(),
                 service.forwardedWrites(interceptors),
                 service.renewer(),
+                nodePort.eventLoops()::hasHandshakeBacklog,
                 actions,
                 interceptors::applyToActions);
         lifecycle.register(nodePort.endpoint()).start();
@@ -134,7 +135,7 @@ public final class ApiPart {
                 .register(nodes.sweeper())
                 .start(
                         () -> EventLoops.whenAllCaughtUp(eventLoops),
-                        nodePort.eventLoops()::hasHandshakeBacklog,
+                        () -> nodePort.eventLoops().hasHandshakeBacklog() || forwarding.hasPeerWithHandshakeBacklog(),
                         cluster::servingGateways);
         eventLoops.forEach(loops -> loops.registerWith(base.watchdog()));
 

@@ -80,6 +80,7 @@ public final class NodePort implements AutoCloseable {
         RefusalThrottle refusals = new RefusalThrottle(NodePort::tenant, ticker, base.threads().timers);
         sockets = SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), audit.access(), ticker);
+        metrics.addHandshakeMetrics(sockets);
         try {
             ConnectionIdentifier identifier = new ConnectionIdentifier(access.authenticator(), sockets::gracefulClose);
             interceptors = new Interceptors(

@@ -45,7 +45,6 @@ class BootstrapRaceIT {
         gateway = GatewayBuilder.in(dir)
                 .nodes(namespaces)
                 .options(GatewayBuilder.NO_RATE_LIMITS)
-                .options("--handshake-timeout", "2m")
                 .start();
     }
 

@@ -58,8 +58,7 @@ class OpenFilesIT {
         GatewayJvm limited =
                 new GatewayJvm().wrappedIn(List.of(Tool.PRLIMIT.path(), "--nofile=" + LIMIT + ":" + LIMIT));
         List<Socket> sockets = new ArrayList<>();
-        try (GatewayProcess gateway =
-                GatewayBuilder.in(dir).options("--handshake-timeout", "2m").startProcess(limited)) {
+        try (GatewayProcess gateway = GatewayBuilder.in(dir).startProcess(limited)) {
             DevCredentials credentials = gateway.certs().namespace("alpha").node(1);
             try (MemberChannel existingChannel =
                     new MemberChannel(gateway, credentials.credential(), credentials.token())) {

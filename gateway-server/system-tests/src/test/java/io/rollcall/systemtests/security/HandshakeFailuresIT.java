@@ -84,7 +84,7 @@ class HandshakeFailuresIT {
         beta = tenantFiles.beta;
         revoked = alpha.issuer().certificate(alpha.nodeSpec(2));
         Files.writeString(tenantFiles.crl, alpha.issuer().revocationList(revoked.certificate()));
-        gateway = tenantFiles.gateway(dir).options("--handshake-timeout", "2m").start();
+        gateway = tenantFiles.gateway(dir).start();
         audit = new AuditLines(gateway.dataDir());
     }
 

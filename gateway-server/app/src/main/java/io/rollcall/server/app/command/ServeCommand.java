@@ -8,6 +8,7 @@ import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.logging.LogFormat;
 import io.rollcall.server.base.logging.LogLevel;
+import io.rollcall.server.base.logging.LogQueue;
 import io.rollcall.server.base.reload.HangUpSignal;
 import io.rollcall.server.base.threads.Lifecycle;
 import io.rollcall.server.base.threads.OutOfMemory;
@@ -96,6 +97,7 @@ final class ServeCommand extends Subcommand {
 
     private void start(ConfigSource source, HangUpSignal hangUp) throws IOException {
         source.logFormat().ifPresent(LogFormat::set);
+        LogQueue.install();
         GatewayConfig config = ConfigOptions.read(source);
         DataDirectory.requireNotRootForOtherUser(config.get(Setting.DATA_DIR));
         LogLevel.set(config.get(Setting.LOG_LEVEL));
@@ -104,8 +106,7 @@ final class ServeCommand extends Subcommand {
         }
         StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);
         // The startup can wait for etcd indefinitely. No node is connected yet, so SIGTERM halts the process.
-        AtomicReference<Runnable> onExit =
-                new AtomicReference<>(() -> Runtime.getRuntime().halt(0));
+        AtomicReference<Runnable> onExit = new AtomicReference<>(() -> halt(0));
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> Objects.requireNonNull(onExit.get()).run(), "shutdown"));
@@ -116,6 +117,7 @@ final class ServeCommand extends Subcommand {
             gateway.watchConfig(source, hangUp);
             Optional<Path> password = gateway.consolePasswordFile();
             onExit.set(() -> shutDown(gateway));
+            LogQueue.STDERR.drain(); // On a terminal, the next lines must follow the log of the start.
             password.ifPresent(file -> out().println("Console sign-in: user admin, password in " + file));
             out().println(readyLine(gateway));
         } catch (IOException | RuntimeException | Error e) {
@@ -143,19 +145,26 @@ final class ServeCommand extends Subcommand {
             gateway.close();
         } catch (IOException | RuntimeException | Error e) {
             OutOfMemory.exitIfOutOfMemory(e);
+            LogQueue.STDERR.clearForFatalMessage();
             log.error("the gateway did not shut down cleanly", e);
             code = ExitCode.FAILED;
         }
         // Halt with an explicit exit code. By default, the JVM exits with code 143 after SIGTERM, which supervisors
         // treat as a failure.
+        halt(code);
+    }
+
+    private static void halt(int code) {
+        LogQueue.STDERR.drain();
         Runtime.getRuntime().halt(code);
     }
 
     private static void haltAfter(Duration limit) {
         Runnable halt = () -> {
             Uninterruptibles.sleepUninterruptibly(limit);
+            LogQueue.STDERR.clearForFatalMessage();
             log.error("the gateway did not shut down within {}; halting the process", Durations.format(limit));
-            Runtime.getRuntime().halt(ExitCode.FAILED);
+            halt(ExitCode.FAILED);
         };
         SharedExecutors.daemon("shutdown-limit").newThread(halt).start();
     }

@@ -2,6 +2,7 @@ package io.rollcall.server.app.command;
 
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.logging.LogFormat;
+import io.rollcall.server.base.logging.LogQueue;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.base.threads.Program;
 import io.rollcall.server.store.UnfinishedException;
@@ -100,8 +101,10 @@ abstract class Subcommand implements Callable<Integer> {
         // The logger is not a constant, because initializing the logging library would slow down --help.
         Logger log = LoggerFactory.getLogger(getClass());
         log.debug("{} failed", spec.name(), failure);
+        LogQueue.STDERR.clearForFatalMessage();
         if (LogFormat.isJson()) {
             log.error(message);
+            LogQueue.STDERR.drain();
         } else {
             err().println(Printable.lines(message));
         }

@@ -1,10 +1,15 @@
 package io.rollcall.server.access.https;
 
-import io.rollcall.server.access.https.limits.FairExecutor;
-import io.rollcall.server.access.https.limits.FairPool;
-import io.rollcall.server.access.https.limits.Requester;
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.github.bucket4j.Bucket;
+import io.rollcall.server.access.limits.HandshakeBacklog;
+import io.rollcall.server.base.error.TokenBuckets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.alpn.java.server.JDK9ServerALPNProcessor;
@@ -13,35 +18,43 @@ import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the clients' networks take turns at TLS handshakes, which cost more than most requests (I4). Jetty answers the
- * ClientHello while it negotiates the protocol (ALPN), so that step is queued. A connection has at most one waiting
- * step, which does nothing if the connection has been evicted.
+ * ClientHello while it negotiates the protocol (ALPN), so that step waits in a {@link HandshakeBacklog}. A connection
+ * has at most one waiting step. Mutable state is guarded by {@link #backlog}.
  */
 final class FairHandshakes extends ALPNServerConnectionFactory {
+    private static final Logger log = LoggerFactory.getLogger(FairHandshakes.class);
     private static final int THREADS_PER_NETWORK = 4;
 
-    private final FairExecutor threads;
+    private static final int THREADS = 2 * THREADS_PER_NETWORK;
+
+    private final Bucket logLines = TokenBuckets.oncePer(Duration.ofMinutes(1), Ticker.systemTicker());
+    private final Executor executor;
+    private final HandshakeBacklog<String, Step> backlog = new HandshakeBacklog<>(Ticker.systemTicker());
+    private final Multiset<String> running = HashMultiset.create();
+
+    private record Step(String network, EndPoint socket, Runnable action) {}
 
     /** @param protocols the comma-separated ALPN names, in order of preference */
     FairHandshakes(String protocols, Executor executor) {
         super(protocols);
         setDefaultProtocol("http/1.1");
-        threads = new FairExecutor(
-                new FairPool("handshakes", THREADS_PER_NETWORK, THREADS_PER_NETWORK, 2 * THREADS_PER_NETWORK),
-                executor);
+        this.executor = executor;
     }
 
     @Override
     protected AbstractConnection newServerConnection(
             Connector connector, EndPoint endPoint, SSLEngine engine, List<String> protocols, String defaultProtocol) {
-        Requester network = ClientNetwork.caller(endPoint.getRemoteSocketAddress());
+        String network = ClientNetwork.of(endPoint.getRemoteSocketAddress());
         ALPNServerConnection connection =
                 new ALPNServerConnection(connector, endPoint, engine, protocols, defaultProtocol) {
                     @Override
                     public void onFillable() {
-                        threads.execute(network, super::onFillable);
+                        add(new Step(network, endPoint, super::onFillable));
                     }
                 };
         new JDK9ServerALPNProcessor().configure(engine, connection);
@@ -51,5 +64,42 @@ final class FairHandshakes extends ALPNServerConnectionFactory {
         engine.setHandshakeApplicationProtocolSelector(
                 (tls, offered) -> Objects.requireNonNullElse(selector.apply(tls, offered), ""));
         return connection;
+    }
+
+    private void add(Step step) {
+        synchronized (backlog) {
+            backlog.add(step.network(), step);
+        }
+        startNext();
+    }
+
+    private void startNext() {
+        List<Step> expired;
+        Optional<Step> next;
+        synchronized (backlog) {
+            expired = backlog.removeExpired(step -> !step.socket().isOpen());
+            next = running.size() < THREADS
+                    ? backlog.next(network -> running.count(network) < THREADS_PER_NETWORK)
+                    : Optional.empty();
+            next.ifPresent(step -> running.add(step.network()));
+        }
+        next.ifPresent(step -> executor.execute(() -> run(step)));
+        for (Step step : expired) {
+            if (step.socket().isOpen() && logLines.tryConsume(1)) {
+                log.warn("Closed an HTTPS connection from {}, because too many handshakes are waiting", step.network());
+            }
+            step.socket().close();
+        }
+    }
+
+    private void run(Step step) {
+        try {
+            step.action().run();
+        } finally {
+            synchronized (backlog) {
+                running.remove(step.network());
+            }
+            startNext();
+        }
     }
 }

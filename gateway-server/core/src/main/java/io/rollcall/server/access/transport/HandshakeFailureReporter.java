@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -75,6 +76,7 @@ final class HandshakeFailureReporter {
     private final String prefix;
     private final IdentityListener listener;
     private final HandshakeLog log;
+    private final AtomicLong shedHandshakes = new AtomicLong();
 
     /**
      * @param prefix the text that precedes the description of each failure, to identify the port
@@ -98,6 +100,15 @@ final class HandshakeFailureReporter {
         // checks run every few seconds, so they are logged only at debug level.
         boolean isHealthCheck = failure.reason() == Reason.CLOSED && !receivedData;
         report(failure, isHealthCheck);
+    }
+
+    /** Reports a handshake that could not begin in time. The client has done nothing wrong, so this is not audited. */
+    void shed(String address) {
+        log.recordShed(prefix, address, shedHandshakes.incrementAndGet());
+    }
+
+    long shedHandshakes() {
+        return shedHandshakes.get();
     }
 
     void notHttp2(String address) {

@@ -27,12 +27,25 @@ final class HandshakeLog {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Ticker ticker;
+    private final Bucket overloadLines;
     private final Map<Reason, Throttle> throttles = new ConcurrentHashMap<>();
 
     private record Throttle(Bucket lines, AtomicLong suppressed) {}
 
     HandshakeLog(Ticker ticker) {
         this.ticker = ticker;
+        this.overloadLines = TokenBuckets.oncePer(Duration.ofMinutes(1), ticker);
+    }
+
+    void recordShed(String prefix, String address, long total) {
+        if (overloadLines.tryConsume(1)) {
+            log.warn(
+                    "{}closed a connection from {}, because too many TLS handshakes are waiting ({} such connections since"
+                            + " startup). If this continues and no client floods the port, give the gateway more CPU",
+                    prefix,
+                    address,
+                    total);
+        }
     }
 
     /** @param debugOnly whether to log the failure at debug level only */

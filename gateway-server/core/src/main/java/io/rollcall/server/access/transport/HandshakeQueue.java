@@ -1,14 +1,17 @@
 package io.rollcall.server.access.transport;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.rollcall.net.Network;
+import io.rollcall.server.access.limits.HandshakeBacklog;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,6 +26,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <pre>
  *   | established | A | established | B | established | A | established, under load    | B | A | B | A |
  * </pre>
+ *
+ * <p>The handshakes that have begun come first, so that the work on them is not lost to a timeout. The other sockets wait
+ * in a {@link HandshakeBacklog}, where they cost almost nothing, and are refused if they wait too long.
  *
  * <p>Each network may have {@value #MAX_OPEN} open handshakes, because each holds about 50 KiB. Its further sockets
  * wait. There is no limit across networks, because clients that send nothing could exhaust such a limit.
@@ -42,44 +48,36 @@ final class HandshakeQueue {
     /** The number of waiting steps above which the queue counts as congested. */
     static final int MAX_UNCONGESTED = 16;
 
+    /**
+     * A new handshake begins after at most this many turns of the others, so that clients who send their messages in
+     * endless fragments cannot keep out other networks. A handshake needs fewer turns, so open ones do not accumulate.
+     */
+    static final int MAX_TURNS_BETWEEN_STARTS = 4;
+
     private final Executor afterNextPoll;
     private final Ticker ticker;
+    private final HandshakeBacklog<Network, NewSocket> backlog;
+    private final Multiset<Network> open = HashMultiset.create();
 
-    /** The networks that have waiting steps or open handshakes. */
-    private final Map<Network, Steps> byClient = new HashMap<>();
-
-    /** The networks that have a step that may run, in the order of their next turns. */
-    private final Set<Steps> turns = new LinkedHashSet<>();
+    /** The waiting steps of the handshakes that have begun, in the order of the networks' turns. No queue is empty. */
+    private final Map<Network, Queue<Runnable>> steps = new LinkedHashMap<>();
 
     private final AtomicInteger size = new AtomicInteger();
+    private int turnsSinceStart;
     private boolean isScheduled;
     private long scheduledAt;
 
-    /**
-     * The waiting steps of one network. Handshakes that have started come first, so that they do not time out while new
-     * ones are started.
-     */
-    private static final class Steps {
-        private final Network client;
-        private final Queue<Runnable> started = new ArrayDeque<>();
-        private final Queue<Runnable> notStarted = new ArrayDeque<>();
-        private int open;
+    /** An accepted socket. The queue calls either {@link #begin} or {@link #refuse}, once. */
+    interface NewSocket {
+        Network client();
 
-        Steps(Network client) {
-            this.client = client;
-        }
+        boolean isDisconnected();
 
-        boolean hasNext() {
-            return !started.isEmpty() || (!notStarted.isEmpty() && open < MAX_OPEN);
-        }
+        /** Runs the first step. Afterward, {@link HandshakeQueue#release} must be called once. */
+        void begin();
 
-        Runnable next() {
-            if (!started.isEmpty()) {
-                return started.remove();
-            }
-            open++;
-            return notStarted.remove();
-        }
+        /** Closes the socket without a handshake. */
+        void refuse();
     }
 
     /**
@@ -88,23 +86,26 @@ final class HandshakeQueue {
     HandshakeQueue(Executor afterNextPoll, Ticker ticker) {
         this.afterNextPoll = afterNextPoll;
         this.ticker = ticker;
+        this.backlog = new HandshakeBacklog<>(ticker);
     }
 
-    /** Adds the first step of a handshake. Once that step has begun, the caller must call {@link #release} once. */
-    void start(Network client, Runnable step) {
-        add(client, stepsOf(client).notStarted, step);
+    void start(NewSocket socket) {
+        backlog.add(socket.client(), socket);
+        size.incrementAndGet();
+        scheduleSlice();
     }
 
-    /** Adds a further step of a handshake that has started. */
+    /** Adds a further step of a handshake that has begun. */
     void resume(Network client, Runnable step) {
-        add(client, stepsOf(client).started, step);
+        steps.computeIfAbsent(client, key -> new ArrayDeque<>(1)).add(step);
+        size.incrementAndGet();
+        scheduleSlice();
     }
 
     /** Stops counting a handshake as open, so that the network may start another. */
     void release(Network client) {
-        Steps steps = stepsOf(client);
-        steps.open--;
-        update(steps);
+        open.remove(client);
+        scheduleSlice();
     }
 
     /** May be called from any thread. */
@@ -112,31 +113,16 @@ final class HandshakeQueue {
         return size.get() > MAX_UNCONGESTED;
     }
 
-    private Steps stepsOf(Network client) {
-        return byClient.computeIfAbsent(client, Steps::new);
+    private boolean mayBegin(Network client) {
+        return !steps.containsKey(client) && open.count(client) < MAX_OPEN;
     }
 
-    private void add(Network client, Queue<Runnable> queue, Runnable step) {
-        queue.add(step);
-        size.incrementAndGet();
-        update(stepsOf(client));
-    }
-
-    /** Gives the network a turn if it needs one, and forgets the network if it has nothing left. */
-    private void update(Steps steps) {
-        if (steps.hasNext()) {
-            turns.add(steps);
-            scheduleSlice();
-        } else {
-            turns.remove(steps);
-            if (steps.open == 0) {
-                byClient.remove(steps.client, steps);
-            }
-        }
+    private boolean hasNext() {
+        return !steps.isEmpty() || backlog.hasNext(this::mayBegin);
     }
 
     private void scheduleSlice() {
-        if (!isScheduled && !turns.isEmpty()) {
+        if (!isScheduled && hasNext()) {
             isScheduled = true;
             scheduledAt = ticker.read();
             afterNextPoll.execute(this::runSlice);
@@ -149,28 +135,70 @@ final class HandshakeQueue {
      */
     private void runSlice() {
         long start = ticker.read();
-        long slice = Math.min(start - scheduledAt, MAX_SLICE_NANOS);
+        long slice = Math.max(TURN_NANOS, Math.min(start - scheduledAt, MAX_SLICE_NANOS));
         try {
+            if (isCongested()) {
+                List<NewSocket> expired = backlog.removeExpired(NewSocket::isDisconnected);
+                size.addAndGet(-expired.size());
+                expired.forEach(NewSocket::refuse);
+            }
             do {
-                runTurn();
-            } while (!turns.isEmpty() && ticker.read() - start < slice);
+                if (turnsSinceStart >= Math.min(steps.size(), MAX_TURNS_BETWEEN_STARTS)
+                        && backlog.hasNext(this::mayBegin)) {
+                    runBacklogTurn();
+                } else {
+                    runTurn();
+                }
+            } while (hasNext() && ticker.read() - start < slice);
         } finally {
             isScheduled = false;
             scheduleSlice();
         }
     }
 
-    private void runTurn() {
-        Steps steps = turns.iterator().next();
+    /**
+     * Begins one handshake, or a whole turn of them if few networks have steps. The clients of a load balancer can be told
+     * apart only once they have begun, so the steps of one flooding client must not hold back the others.
+     */
+    private void runBacklogTurn() {
         long start = ticker.read();
+        turnsSinceStart = 0;
+        do {
+            backlog.next(this::mayBegin).ifPresent(this::begin);
+        } while (steps.size() < MAX_TURNS_BETWEEN_STARTS
+                && backlog.hasNext(this::mayBegin)
+                && ticker.read() - start < TURN_NANOS);
+    }
+
+    /** Without congestion, even a client that has disconnected is read, because its input may explain a failure. */
+    private void begin(NewSocket socket) {
+        size.decrementAndGet();
+        if (isCongested() && socket.isDisconnected()) {
+            socket.refuse();
+        } else {
+            open.add(socket.client());
+            socket.begin();
+        }
+    }
+
+    private void runTurn() {
+        if (steps.isEmpty()) {
+            return;
+        }
+        Network client = steps.keySet().iterator().next();
+        Queue<Runnable> queue = Objects.requireNonNull(steps.get(client));
+        long start = ticker.read();
+        turnsSinceStart = Math.min(turnsSinceStart + 1, MAX_TURNS_BETWEEN_STARTS);
         try {
             do {
                 size.decrementAndGet();
-                steps.next().run();
-            } while (steps.hasNext() && ticker.read() - start < TURN_NANOS);
+                queue.remove().run();
+            } while (!queue.isEmpty() && ticker.read() - start < TURN_NANOS);
         } finally {
-            turns.remove(steps);
-            update(steps);
+            steps.remove(client);
+            if (!queue.isEmpty()) {
+                steps.put(client, queue);
+            }
         }
     }
 }

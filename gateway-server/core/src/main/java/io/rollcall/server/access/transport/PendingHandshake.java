@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelPromise;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -17,8 +18,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,28 +32,39 @@ import org.jspecify.annotations.Nullable;
  * <p>Incoming data passes through the {@link ProxyHeaderHandler}, if there is one, the {@link HandshakeObserver}, this
  * handler and the TLS handler, in that order.
  */
-final class PendingHandshake extends ChannelDuplexHandler {
+final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQueue.NewSocket {
     /**
      * How long a handshake counts against its network's limit on open handshakes. Without this bound, stalled clients
      * could block the other clients behind the same NAT for a whole handshake timeout.
      */
     private static final Duration MAX_COUNTED_TIME = Duration.ofSeconds(1);
 
+    /** TCP_CLOSE and TCP_CLOSE_WAIT in Linux's {@code tcp_info}: the client has reset or closed the connection. */
+    private static final Set<Integer> CLOSED_STATES = Set.of(7, 8);
+
     private final Channel socket;
     private final InetSocketAddress peer;
     private final EventLoops.Worker worker;
     private final PendingHandshakes pending;
+    private final Consumer<PendingHandshake> refusal;
+    private final ChannelPromise registered;
     private final Queue<Object> input = new ArrayDeque<>(2);
 
     /** The timer that stops counting this handshake as open. Null while the handshake is not counted. */
     private @Nullable Future<?> countedUntil;
 
-    /** @param pending the set in which this handshake is listed until it succeeds or its socket closes */
-    PendingHandshake(Channel socket, EventLoops.Worker worker, PendingHandshakes pending) {
+    /**
+     * @param pending the set in which this handshake is listed until it succeeds or its socket closes
+     * @param refusal closes the socket if the gateway is too busy to begin the handshake
+     */
+    PendingHandshake(
+            Channel socket, EventLoops.Worker worker, PendingHandshakes pending, Consumer<PendingHandshake> refusal) {
         this.socket = socket;
         this.peer = (InetSocketAddress) socket.remoteAddress();
         this.worker = worker;
         this.pending = pending;
+        this.refusal = refusal;
+        this.registered = new DefaultChannelPromise(socket, worker.loop());
     }
 
     /** Returns the handler of a socket that has just been accepted. */
@@ -63,7 +77,8 @@ final class PendingHandshake extends ChannelDuplexHandler {
     }
 
     /** Returns the client's network. Until its PROXY header has been read, a client counts as its load balancer. */
-    Network client() {
+    @Override
+    public Network client() {
         return Network.ofClient(clientAddress().getAddress());
     }
 
@@ -78,12 +93,25 @@ final class PendingHandshake extends ChannelDuplexHandler {
 
     /** Registers the socket with its event loop when the client has its turn. May be called from any thread. */
     ChannelFuture registerInTurn() {
-        ChannelPromise registered = new DefaultChannelPromise(socket, worker.loop());
-        worker.loop().execute(() -> worker.handshakes().start(client(), () -> register(registered)));
+        worker.loop().execute(() -> worker.handshakes().start(this));
         return registered;
     }
 
-    private void register(ChannelPromise registered) {
+    /** Only Linux reveals this before the socket is read. Elsewhere, the handshake begins and then fails. */
+    @Override
+    public boolean isDisconnected() {
+        return !socket.isOpen()
+                || (socket instanceof EpollSocketChannel epoll
+                        && CLOSED_STATES.contains(epoll.tcpInfo().state()));
+    }
+
+    @Override
+    public void refuse() {
+        refusal.accept(this);
+    }
+
+    @Override
+    public void begin() {
         countedUntil = worker.loop().schedule(this::stopCounting, MAX_COUNTED_TIME.toNanos(), TimeUnit.NANOSECONDS);
         if (socket.isOpen()) {
             socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // See userEventTriggered().

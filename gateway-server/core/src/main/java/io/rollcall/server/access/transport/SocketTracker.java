@@ -103,6 +103,11 @@ public final class SocketTracker implements AutoCloseable {
         return eventLoops;
     }
 
+    /** Returns the number of connections that were closed because their handshakes could not begin in time. */
+    public long shedHandshakes() {
+        return failures.shedHandshakes();
+    }
+
     /** Returns a builder for a server whose sockets this tracker manages. */
     public NettyServerBuilder serverBuilder(String host, int port) {
         return NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
@@ -196,7 +201,7 @@ public final class SocketTracker implements AutoCloseable {
         @Override
         public void channelRead(ChannelHandlerContext context, Object accepted) {
             Channel channel = (Channel) accepted;
-            PendingHandshake handshake = new PendingHandshake(channel, eventLoops.nextWorker(), pending);
+            PendingHandshake handshake = new PendingHandshake(channel, eventLoops.nextWorker(), pending, this::refuse);
             if (open.size() >= maxConnections && !evictFor(handshake)) {
                 channel.unsafe().closeForcibly(); // close() would fail: the channel has no event loop yet.
                 listener.connectionLimitReached(portName, handshake.address());
@@ -223,6 +228,14 @@ public final class SocketTracker implements AutoCloseable {
                 listener.connectionLimitReached(portName, handshake.address());
             });
             return evicted.isPresent();
+        }
+
+        private void refuse(PendingHandshake handshake) {
+            if (!handshake.isDisconnected()) {
+                failures.shed(handshake.address());
+            }
+            untrack(handshake);
+            handshake.abort();
         }
 
         private void track(PendingHandshake handshake) {

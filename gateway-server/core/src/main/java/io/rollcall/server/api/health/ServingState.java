@@ -7,6 +7,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.logging.LogQueue;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.base.threads.Watchdog;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -105,6 +106,7 @@ public final class ServingState implements Watchdog.Listener {
     public void beforeExit(ThreadHeartbeat culprit, String problem) {
         isStuck = true;
         markShuttingDown();
+        LogQueue.STDERR.clearForFatalMessage();
         alarms.raise(
                 Subject.of(AlarmType.SHARED_THREAD),
                 "thread " + culprit.name() + " " + problem,

@@ -22,6 +22,7 @@ import io.rollcall.server.access.expiry.NodeCredentialMonitor;
 import io.rollcall.server.access.limits.SharedCapacity;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.transport.DirectMemory;
+import io.rollcall.server.access.transport.SocketTracker;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
@@ -30,6 +31,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.logging.LogQueue;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -199,6 +201,9 @@ public final class GatewayMetrics implements AutoCloseable {
                 .description("Direct (off-heap) memory used by messages in transit, in bytes.")
                 .baseUnit("bytes")
                 .register(meters);
+        FunctionCounter.builder("rollcall.log.dropped", LogQueue.STDERR, LogQueue::droppedEntries)
+                .description("Total number of log entries that were dropped because standard error was not read.")
+                .register(meters);
         Gauge.builder("rollcall.info", () -> 1)
                 .description("Always 1, labeled with the gateway version and the registry id.")
                 .tags("version", Version.current(), "registry", registry.id())
@@ -249,6 +254,12 @@ public final class GatewayMetrics implements AutoCloseable {
                 .description("Total number of enrollments and renewals, by result: issued, or an error code.")
                 .tag("result", result)
                 .register(meters));
+    }
+
+    public void addHandshakeMetrics(SocketTracker sockets) {
+        FunctionCounter.builder("rollcall.handshakes.shed", sockets, SocketTracker::shedHandshakes)
+                .description("Total number of connections that the node port closed because it was too busy for them.")
+                .register(meters);
     }
 
     /** Creates the call metrics for an endpoint that serves the given services. */

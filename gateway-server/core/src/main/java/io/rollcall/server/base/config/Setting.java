@@ -304,8 +304,13 @@ public final class Setting<T> {
             "1s",
             "30d",
             "Time after which a client must reconnect, with 10 percent jitter.");
-    public static final Setting<Duration> HANDSHAKE_TIMEOUT =
-            duration("handshake-timeout", "10s", "100ms", "2m", "Maximum time for a TLS handshake on the node port.");
+    // Netty ends a handshake after 10 s in any case; see findings/grpc-handshake-timeout-stops-at-ten-seconds.sh.
+    public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
+            "handshake-timeout",
+            "10s",
+            "100ms",
+            "10s",
+            "Maximum time for a TLS handshake on the node port, once it has begun.");
     public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = intSize(
             "max-certificate-chain-size",
             "16KiB",

@@ -25,12 +25,15 @@ public final class LogFormat {
     /** Applies a value of the {@code log-format} setting. Must be called before other threads write to the log. */
     public static void set(String format) {
         if (format.equals("json")) {
-            Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-            var appender = (OutputStreamAppender<ILoggingEvent>) root.getAppender("stderr");
-            appender.setEncoder(JsonLogEncoder.create(root.getLoggerContext()));
+            appender().setEncoder(JsonLogEncoder.create(appender().getContext()));
             OutOfMemory.reportAsJson();
             isJson = true;
         }
+    }
+
+    static OutputStreamAppender<ILoggingEvent> appender() {
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        return (OutputStreamAppender<ILoggingEvent>) root.getAppender("stderr");
     }
 
     /** Returns whether standard error is reserved for JSON, so that messages for the operator must be logged. */

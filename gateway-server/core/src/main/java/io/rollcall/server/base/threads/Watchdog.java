@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * counts as one tick. Once the listener has been notified, the exit cannot be canceled.
  *
  * <p>A dedicated thread runs the ticks. The listener is called on a second thread, because the listener may hang for
- * the same reason as the watched thread (for example, a full log pipe). {@link #watch} and {@link #unwatch} may be
+ * the same reason as the watched thread (for example, a deadlock). {@link #watch} and {@link #unwatch} may be
  * called from any thread.
  */
 public final class Watchdog implements AutoCloseable {

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,15 +46,22 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
     private final Registry registry;
     private final Leases leases;
     private final LeaseRenewer renewer;
+    private final BooleanSupplier hasHandshakeBacklog;
     private final Executor workers;
 
     /**
      * @param workers the executor that scans all leases for late heartbeats, which can take several milliseconds
      */
-    public ForwardedHeartbeatService(Registry registry, Leases leases, LeaseRenewer renewer, Executor workers) {
+    public ForwardedHeartbeatService(
+            Registry registry,
+            Leases leases,
+            LeaseRenewer renewer,
+            BooleanSupplier hasHandshakeBacklog,
+            Executor workers) {
         this.registry = registry;
         this.leases = leases;
         this.renewer = renewer;
+        this.hasHandshakeBacklog = hasHandshakeBacklog;
         this.workers = workers;
     }
 
@@ -82,17 +90,18 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
                 if (outcome.isDone()) {
                     known.addOutcomes(outcome.join());
                 } else {
-                    outcome.thenAccept(late -> send(
-                            HeartbeatOutcomes.newBuilder().addOutcomes(late).build()));
+                    outcome.thenAccept(
+                            late -> send(HeartbeatOutcomes.newBuilder().addOutcomes(late)));
                 }
             }
             batch.getBrokenStreamsList().forEach(this::recordBrokenStream);
-            send(known.build());
+            send(known);
         }
 
-        private synchronized void send(HeartbeatOutcomes outcomes) {
+        private synchronized void send(HeartbeatOutcomes.Builder outcomes) {
             if (!isClosed) {
-                reply.onNext(outcomes);
+                reply.onNext(outcomes.setHasHandshakeBacklog(hasHandshakeBacklog.getAsBoolean())
+                        .build());
             }
         }
 

@@ -88,8 +88,14 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
             List<ServerInterceptor> interceptors,
             ServerServiceDefinition writes,
             LeaseRenewer renewer,
+            BooleanSupplier hasHandshakeBacklog,
             ActionHandler actions,
             UnaryOperator<ServerServiceDefinition> interceptActions) {}
+
+    /** Returns whether another gateway reports that nodes have to wait for their TLS handshakes there (T4). */
+    default boolean hasPeerWithHandshakeBacklog() {
+        return false;
+    }
 
     /**
      * Runs the action that sends the nodes to another gateway at shutdown, if they can continue their sessions there.

@@ -116,13 +116,15 @@ public final class PeerForwarding implements Forwarding {
             List<ServerInterceptor> interceptors,
             ServerServiceDefinition writes,
             LeaseRenewer renewer,
+            BooleanSupplier hasHandshakeBacklog,
             ActionHandler actions,
             UnaryOperator<ServerServiceDefinition> interceptActions) {
         network.listen(
                 interceptors,
                 List.of(
                         writes,
-                        new ForwardedHeartbeatService(registry, leases, renewer, threads.lists).bindService(),
+                        new ForwardedHeartbeatService(registry, leases, renewer, hasHandshakeBacklog, threads.lists)
+                                .bindService(),
                         interceptActions.apply(new ForwardedActionService(actions).bindService()),
                         replicas.bindService()));
         threads.repeat(this::checkPeers, PEER_CHECK_INTERVAL);
@@ -139,6 +141,11 @@ public final class PeerForwarding implements Forwarding {
         for (PeerLink link : network.links().all()) {
             link.heartbeatAges(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases));
         }
+    }
+
+    @Override
+    public boolean hasPeerWithHandshakeBacklog() {
+        return network.links().all().stream().anyMatch(link -> link.heartbeats().hasHandshakeBacklog());
     }
 
     @Override

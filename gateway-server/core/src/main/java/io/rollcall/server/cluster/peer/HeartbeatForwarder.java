@@ -53,6 +53,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
 
     private volatile boolean isClosed;
     private volatile boolean hasEverReplied;
+    private volatile boolean hasHandshakeBacklog;
     /**
      * The time in nanoseconds at which the in-flight batch was sent, or 0 if no batch is in flight. New heartbeats are
      * queued until the reply to that batch arrives.
@@ -167,6 +168,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     @Override
     public void onNext(HeartbeatOutcomes outcomes) {
         hasEverReplied = true;
+        hasHandshakeBacklog = outcomes.getHasHandshakeBacklog();
         sentAt = 0;
         if (!waiting.isEmpty() || !brokenStreams.isEmpty()) {
             scheduleSend();
@@ -182,6 +184,11 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     /** Checks that the peer is alive by sending a batch. The peer replies immediately even if the batch is empty. */
     void ping() {
         scheduleSend();
+    }
+
+    /** Returns whether the peer's latest reply has reported a backlog of TLS handshakes on its node port. */
+    public boolean hasHandshakeBacklog() {
+        return hasHandshakeBacklog;
     }
 
     boolean hasEverReplied() {

@@ -79,7 +79,7 @@ public final class LeaseSweeper implements AutoCloseable {
      * (T4).
      *
      * @param eventLoopsCaughtUp returns a future that completes once the event loops have handled their pending input
-     * @param hasHandshakeBacklog returns whether new connections of nodes have to wait for their TLS handshakes
+     * @param hasHandshakeBacklog returns whether nodes have to wait for their TLS handshakes at any gateway
      * @param gateways returns the ids of the gateways to which nodes can connect
      */
     public void start(

@@ -47,8 +47,8 @@ final class NamespaceSweep {
     static final int MAX_BATCH_SIZE = 64;
 
     /**
-     * How long after a restart or takeover a backlog of handshakes can postpone expiry. Without this bound, a flood of
-     * connections could keep failed nodes in the list forever.
+     * How long a backlog of handshakes can postpone expiry after a restart, a takeover or the loss of a gateway. Without
+     * this bound, a flood of connections could keep failed nodes in the list forever.
      */
     static final Duration MAX_RECONNECT_TIME = Duration.ofMinutes(5);
 
@@ -60,6 +60,7 @@ final class NamespaceSweep {
     private final BooleanSupplier isClosed;
     private boolean isMassFailure;
     private volatile @Nullable Long backlogAt;
+    private @Nullable Long gatewayLostAt;
 
     /** The number of leases without a heartbeat since a gateway was lost, or 0 once their nodes have stopped returning. */
     private long reconnecting;
@@ -122,7 +123,7 @@ final class NamespaceSweep {
      */
     void recordHandshakeBacklog() {
         Long promotedAt = leases.promotedAt(namespace.name());
-        if (promotedAt == null || leases.now() - promotedAt > MAX_RECONNECT_TIME.toNanos()) {
+        if (promotedAt == null || !(isRecent(promotedAt) || isRecent(gatewayLostAt))) {
             return;
         }
         if (mayNodesBeReconnecting(promotedAt)) {
@@ -130,14 +131,19 @@ final class NamespaceSweep {
         }
     }
 
+    private boolean isRecent(@Nullable Long time) {
+        return time != null && leases.now() - time <= MAX_RECONNECT_TIME.toNanos();
+    }
+
     /** Restarts the timeouts, because any node may have sent its heartbeats through the gateway that was lost (T4). */
     void recordGatewayLoss() {
         leases.all(namespace.name()).forEach(Lease::markReconnecting);
+        gatewayLostAt = leases.now();
         backlogAt = leases.now();
         reconnecting = countReconnecting();
     }
 
-    /** The owner cannot see the handshakes at other gateways, so it assumes a backlog while nodes keep returning. */
+    /** Assumes a backlog while nodes keep returning, because their own backoff or a load balancer can delay them too. */
     private void followReconnections() {
         if (reconnecting == 0 || recentBacklog() == null) {
             reconnecting = 0;
@@ -156,9 +162,13 @@ final class NamespaceSweep {
                 .count();
     }
 
-    /** The bound keeps a gateway that crashes repeatedly from postponing an expiry forever. */
+    /**
+     * A node that has returned and then lost its stream may be connecting again, for example with renewed credentials.
+     * It may also have crashed, so it is protected only once it is suspected. {@link #MAX_RECONNECT_TIME} keeps a gateway
+     * that crashes repeatedly from postponing an expiry forever.
+     */
     private boolean mayBeInBacklog(Lease lease, long lastBacklog) {
-        return lease.awaitsFirstHeartbeat()
+        return (lease.awaitsFirstHeartbeat() || (lease.isSuspected() && lease.brokenStream() != null))
                 && rules.isWithinTimeout(lastBacklog, lease.timing())
                 && rules.heartbeatAge(lease)
                         <= MAX_RECONNECT_TIME.plus(lease.timing().nodeTimeout()).toNanos();

@@ -38,6 +38,11 @@ public final class PublicEndpoint {
     private volatile int nodePort;
     private volatile int enrollPort;
 
+    /** The latest digest. Every node asks for it twice a minute, and its inputs rarely change. */
+    private volatile Digest digest = new Digest(List.of(), "");
+
+    private record Digest(List<?> inputs, String text) {}
+
     /** @throws IllegalArgumentException if {@code tls-ca} cannot be used; the message names the file */
     PublicEndpoint(Supplier<GatewayConfig> config, ReloadReports reports) {
         this.config = config;
@@ -110,6 +115,24 @@ public final class PublicEndpoint {
 
     /** Returns a short hash of the addresses and CAs. Their order does not matter to nodes, and is ignored. */
     String digest() {
+        List<?> inputs = digestInputs();
+        Digest latest = digest;
+        if (!latest.inputs().equals(inputs)) {
+            latest = new Digest(inputs, computeDigest());
+            if (inputs.equals(digestInputs())) { // A reload may have run in between.
+                digest = latest;
+            }
+        }
+        return latest.text();
+    }
+
+    private List<?> digestInputs() {
+        GatewayConfig settings = config.get();
+        List<PublicAddress> targets = settings.get(Setting.PUBLIC_ADDRESSES);
+        return List.of(targets, settings.get(Setting.ENROLL_ADDRESSES), nodePort, enrollPort, presented, authorities);
+    }
+
+    private String computeDigest() {
         String content = Stream.of(
                         targets(),
                         enrollAddresses(),

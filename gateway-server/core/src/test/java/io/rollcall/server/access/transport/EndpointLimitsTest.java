@@ -75,7 +75,7 @@ class EndpointLimitsTest extends EndpointTestBase {
      */
     @Test
     void socketsOverTheLimit_areClosedImmediately() throws IOException {
-        startWithOptions(Map.of("max-connections", "2", "handshake-timeout", "2m"));
+        startWithOptions(Map.of("max-connections", "2"));
         try (Socket idle = new Socket("localhost", limited.port())) {
             limited.stub(node).heartbeat(HEARTBEAT);
             await().untilAsserted(() -> {

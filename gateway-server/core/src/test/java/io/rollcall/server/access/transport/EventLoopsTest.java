@@ -18,7 +18,7 @@ class EventLoopsTest {
 
             worker.loop().execute(() -> {
                 for (int i = 0; i <= HandshakeQueue.MAX_OPEN + HandshakeQueue.MAX_UNCONGESTED; i++) {
-                    worker.handshakes().start(CLIENT, () -> {});
+                    worker.handshakes().start(new FakeSocket(CLIENT, () -> {}));
                 }
             });
             loops.whenCaughtUp().join();

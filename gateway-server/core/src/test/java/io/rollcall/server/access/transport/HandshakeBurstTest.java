@@ -110,7 +110,7 @@ class HandshakeBurstTest extends EndpointTestBase {
     /** The input of all sockets arrives together, after gRPC has set them up, so one poll reports all of it. */
     @Test
     void i4_aLoop_pollsItsSocketsBetweenHandshakes_evenIfTheClientsDisconnect() throws IOException {
-        start(Map.of("handshake-timeout", "2m"));
+        start(Map.of());
         for (int i = 0; i < LOOPS * BURST_PER_LOOP; i++) {
             connect(ATTACKER, "");
         }
@@ -145,7 +145,7 @@ class HandshakeBurstTest extends EndpointTestBase {
 
     @Test
     void i4_idleSocketsAtTheConnectionLimit_makeWayForAnotherAddress_butNodesDoNot() throws IOException {
-        start(Map.of("max-connections", "4", "handshake-timeout", "2m"));
+        start(Map.of("max-connections", "4"));
         GatewayServiceBlockingStub established = port.stub(node);
         established.heartbeat(HEARTBEAT);
         Socket oldest = connect(ATTACKER, "");
@@ -164,7 +164,7 @@ class HandshakeBurstTest extends EndpointTestBase {
 
     @Test
     void i4_behindALoadBalancer_theClientWithTheMostIdleSocketsMakesWay() throws IOException {
-        start(Map.of("max-connections", "3", "handshake-timeout", "2m", "proxy-protocol-from", ATTACKER));
+        start(Map.of("max-connections", "3", "proxy-protocol-from", ATTACKER));
         String header = "PROXY TCP4 %s 10.9.9.9 40000 8090\r\n";
         connect(ATTACKER, header.formatted("10.0.0.1"));
         connect(ATTACKER, header.formatted("10.0.0.1"));
@@ -180,7 +180,7 @@ class HandshakeBurstTest extends EndpointTestBase {
 
     @Test
     void stalledHandshakes_doNotBlockTheirOwnAddressUntilTheyTimeOut() throws IOException {
-        start(Map.of("handshake-timeout", "2m"));
+        start(Map.of());
         for (int i = 0; i < LOOPS * HandshakeQueue.MAX_OPEN; i++) {
             connect(BYSTANDER, "");
         }
@@ -201,6 +201,26 @@ class HandshakeBurstTest extends EndpointTestBase {
 
         await().until(() -> !port.listener.events().isEmpty());
         assertThat(port.listener.events()).singleElement().asString().startsWith("handshake MESSAGE_TOO_LARGE");
+    }
+
+    @Test
+    void socketsThatDisconnectInABacklog_getNoHandshake_andFreeTheirPlaces() throws IOException {
+        queueBurst();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        loopsReleased.countDown();
+        port.sockets.eventLoops().whenCaughtUp().join();
+        await().until(() -> !port.sockets.eventLoops().hasHandshakeBacklog());
+        port.stub(node).heartbeat(HEARTBEAT);
+
+        assertThat(port.listener.events()).hasSizeLessThan(LOOPS * BURST_PER_LOOP / 2);
+        assertThat(port.sockets.shedHandshakes()).isZero();
+        for (int i = 0; i < LOOPS * BURST_PER_LOOP / 2; i++) {
+            connect(ATTACKER, "");
+        }
+        port.stub(beta.node(3)).heartbeat(HEARTBEAT);
+        assertThat(port.listener.events()).containsOnlyOnce("connection limit reached");
     }
 
     @Test

@@ -477,7 +477,11 @@ final class ClusterSimulation {
                 digestsInFlight.forEach(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases));
                 ManualCall<HeartbeatAgesReply, HeartbeatAgesReply> call = new ManualCall<>(reply -> reply);
                 owner().filter(owner -> owner != this).ifPresent(owner -> new ForwardedHeartbeatService(
-                                owner.registry.registry(), owner.leases, TestLease.renewer(owner.leases), Runnable::run)
+                                owner.registry.registry(),
+                                owner.leases,
+                                TestLease.renewer(owner.leases),
+                                () -> false,
+                                Runnable::run)
                         .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), call));
                 digestsInFlight = call.responses;
                 registry.registry().of(ALPHA).state().nodes().values().forEach(this::requireRenewedByItsNode);

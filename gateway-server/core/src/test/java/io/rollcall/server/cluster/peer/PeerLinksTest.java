@@ -1,6 +1,13 @@
 package io.rollcall.server.cluster.peer;
 
+import io.rollcall.server.cluster.forward.ForwardedHeartbeatService;
+import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import io.grpc.Server;
 
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
@@ -64,6 +71,27 @@ class PeerLinksTest implements PeerLinks.Peers {
             answered.onNext(HeartbeatOutcomes.getDefaultInstance());
             answered.onError(Status.UNAVAILABLE.asException());
             assertThat(broken).containsExactly(CLOSED);
+        }
+    }
+
+    @Test
+    void t4_theReplyToAPing_reportsThePeersHandshakeBacklog() throws IOException {
+        AtomicBoolean hasBacklog = new AtomicBoolean();
+        Server peer = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new ForwardedHeartbeatService(null, null, null, hasBacklog::get, Runnable::run))
+                .build()
+                .start();
+        NettyChannelBuilder channel = NettyChannelBuilder.forAddress("127.0.0.1", peer.getPort()).usePlaintext();
+        try (PeerLinks peers = new PeerLinks(this, to -> channel.build(), new TestTicker())) {
+            for (boolean expected : List.of(true, false)) {
+                hasBacklog.set(expected);
+                await().until(() -> {
+                    peers.checkPeers();
+                    return peers.all().get(0).heartbeats().hasHandshakeBacklog() == expected;
+                });
+            }
+        } finally {
+            peer.shutdownNow();
         }
     }
 

@@ -325,6 +325,32 @@ class LeaseSweeperTest {
     }
 
     @Test
+    void t4_aNodeThatLosesItsConnectionDuringTheBacklog_isSuspected_butDoesNotExpire() {
+        restart();
+        sweepDuringBacklog(Duration.ofSeconds(10));
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
+        Lease lease = leases.find(ALPHA).find(NODE_1, 11);
+        lease.recordBrokenStream(lease.lastRenewal(), ticker.read());
+
+        sweepDuringBacklog(Duration.ofSeconds(5));
+        assertThat(status()).isEqualTo("suspected");
+        sweepDuringBacklog(Duration.ofMinutes(2));
+        assertExpiresAfter(60);
+    }
+
+    @Test
+    void t4_afterTheLossOfAGateway_theBacklogOfALongTimeOwnerCounts() {
+        for (int heartbeat = 0; heartbeat < 20; heartbeat++) {
+            sweepAfter(Duration.ofSeconds(20));
+            assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
+        }
+        loseGateway();
+
+        sweepDuringBacklog(Duration.ofMinutes(2));
+        assertExpiresAfter(60);
+    }
+
+    @Test
     void t2_aNewGateway_postponesNoExpiry() {
         sweepAfter(Duration.ofSeconds(50));
         gateways = List.of("owner", "standby");

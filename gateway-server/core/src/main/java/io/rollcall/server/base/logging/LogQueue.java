@@ -1,0 +1,112 @@
+package io.rollcall.server.base.logging;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.rollcall.server.base.threads.SharedExecutors;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the log on a thread of its own, so that no serving thread waits when nothing reads standard error. Entries
+ * that do not fit into the queue are dropped and counted. Audit records do not pass through the log.
+ *
+ * <p>Logback's {@code AsyncAppender} neither counts what it drops nor bounds its memory. Thread-safe.
+ */
+public final class LogQueue extends OutputStream {
+    private static final Logger log = LoggerFactory.getLogger(LogQueue.class);
+
+    static final int MAX_BYTES = 1 << 20;
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The queue for standard error, which stays empty until {@link #install} is called. */
+    public static final LogQueue STDERR = new LogQueue(System.err);
+
+    private final PrintStream out;
+    private final BlockingQueue<byte[]> entries = new LinkedBlockingQueue<>();
+
+    /** The bytes that are neither queued nor being written. */
+    private final Semaphore space = new Semaphore(MAX_BYTES);
+
+    private final AtomicLong dropped = new AtomicLong();
+
+    LogQueue(PrintStream out) {
+        this.out = out;
+    }
+
+    /** Sends the log of the whole process through {@link #STDERR}. Must be called at most once. */
+    public static void install() {
+        STDERR.start();
+        LogFormat.appender().setOutputStream(STDERR);
+    }
+
+    void start() {
+        SharedExecutors.daemon("log-writer").newThread(this::writeEntries).start();
+    }
+
+    /** Logback writes each entry with one call. */
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+        if (space.tryAcquire(length)) {
+            entries.add(Arrays.copyOfRange(bytes, offset, offset + length));
+        } else {
+            dropped.incrementAndGet();
+        }
+    }
+
+    @Override
+    public void write(int value) {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    private void writeEntries() {
+        long reported = 0;
+        while (true) {
+            byte[] entry = Uninterruptibles.takeUninterruptibly(entries);
+            out.writeBytes(entry);
+            out.flush();
+            long unreported = dropped.get() - reported;
+            if (unreported > 0 && entries.isEmpty()) {
+                reported += unreported;
+                log.warn("{} log entries were dropped, because standard error was not read fast enough", unreported);
+            }
+            space.release(entry.length);
+        }
+    }
+
+    /** Returns the number of entries that have been dropped since the start. */
+    public long droppedEntries() {
+        return dropped.get();
+    }
+
+    /** Waits for up to a second until all entries are written, and returns whether they are. */
+    public boolean drain() {
+        long start = System.nanoTime();
+        while (space.availablePermits() < MAX_BYTES) {
+            if (System.nanoTime() - start > DRAIN_TIMEOUT.toNanos()) {
+                return false;
+            }
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1));
+        }
+        return true;
+    }
+
+    /**
+     * Empties the queue, so that the message of a fatal exit is neither dropped nor left behind other entries. Drops the
+     * entries that cannot be written within a second.
+     */
+    public void clearForFatalMessage() {
+        if (!drain()) {
+            for (byte[] entry = entries.poll(); entry != null; entry = entries.poll()) {
+                dropped.incrementAndGet();
+                space.release(entry.length);
+            }
+        }
+    }
+}
