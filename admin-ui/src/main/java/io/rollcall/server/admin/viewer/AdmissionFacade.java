@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.server.access.limits.NamespaceBudget;
 import static io.rollcall.server.admin.view.ActionRefusedException.unchanged;
 
 import io.rollcall.server.access.limits.NamespaceQuotas;
@@ -32,6 +33,9 @@ public final class AdmissionFacade {
      * the namespace's revocation list. Gateways that add blocks concurrently can exceed the limit slightly.
      */
     static final int MAX_BLOCKS = 1_000;
+
+    /** The memory budget never refuses this many blocks, which are also the remedy for a CRL that it has refused. */
+    static final int GUARANTEED_BLOCKS = 100;
 
     private final CertificateBlocklist blocks;
     private final Object blockLock;
@@ -81,6 +85,9 @@ public final class AdmissionFacade {
                 throw unchanged(
                         namespace + " already has " + count + " blocked certificates, and the limit is " + MAX_BLOCKS
                                 + "; unblock certificates that have expired, or revoke this certificate in the namespace's CRL");
+            }
+            if (count >= GUARANTEED_BLOCKS && !quotas.budget().of(namespace).hasRoomForRecord()) {
+                throw unchanged(NamespaceBudget.NO_ROOM);
             }
             blocks.add(new CertificateBlock(certificate, actor.user(), clock.instant(), reason), actor.conditions());
         }

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,10 +52,10 @@ class AdmissionFacadeTest {
 
     @BeforeEach
     void open() throws IOException {
-        store = SqliteRecordStore.open(dir);
-        blocks = new CertificateBlocklist(store);
-        blocks.onChange(namespace -> notifications.add(namespace + " " + blocks.contains(NODE, "1f2e")));
         quotas = TestQuotas.of(Map.of(ALPHA, TestSettings.DEFAULTS));
+        store = SqliteRecordStore.open(dir);
+        blocks = new CertificateBlocklist(store, quotas.budget());
+        blocks.onChange(namespace -> notifications.add(namespace + " " + blocks.contains(NODE, "1f2e")));
         admission = facade(blocks);
     }
 
@@ -114,7 +115,7 @@ class AdmissionFacadeTest {
         assertRefused(
                 "there is no namespace named alhpa",
                 () -> admission.block(ANA, new MemberCertificate("alhpa/node/7", "1f"), "typo"));
-        AdmissionFacade diskless = facade(new CertificateBlocklist(new DisklessStore()));
+        AdmissionFacade diskless = facade(new CertificateBlocklist(new DisklessStore(), quotas.budget()));
         for (int serial = 1; serial <= AdmissionFacade.MAX_BLOCKS; serial++) {
             diskless.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
         }
@@ -142,7 +143,7 @@ class AdmissionFacadeTest {
 
     @Test
     void aGatewayWithAStaleCache_cannotOverwriteABlock() throws Exception {
-        AdmissionFacade stale = facade(new CertificateBlocklist(store));
+        AdmissionFacade stale = facade(new CertificateBlocklist(store, quotas.budget()));
         admission.block(ANA, CERTIFICATE, "stolen");
         assertConflict(() -> stale.block(ANA, CERTIFICATE, "lost"));
 
@@ -174,4 +175,20 @@ class AdmissionFacadeTest {
                 .hasMessageStartingWith("Nothing was changed: ")
                 .hasMessageContaining(expectedMessage);
     }
+
+
+@Test
+void i4_blocks_areCharged_butTheFirstAreNeverRefused() throws Exception {
+    quotas = new NamespaceQuotas(Map.of(ALPHA, TestSettings.DEFAULTS), new GatewayBudget(0, 0));
+    AdmissionFacade full = facade(new CertificateBlocklist(new DisklessStore(), quotas.budget()));
+    for (int serial = 1; serial <= AdmissionFacade.GUARANTEED_BLOCKS; serial++) {
+        full.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
+    }
+
+    assertRefused("memory budget", () -> full.block(ANA, CERTIFICATE, "one more"));
+    for (CertificateBlock block : full.blocks()) {
+        full.unblock(ANA, block);
+    }
+    assertThat(quotas.budget().memory().claimed()).isZero();
+}
 }

@@ -136,6 +136,7 @@ public final class Gateway implements AutoCloseable {
 
     private void serve(DeletionService deletion, ServingState serving) throws IOException {
         Lifecycle lifecycle = base.lifecycle();
+        tenants.imports().finishStart();
         api.start(admin.forwardedActions());
         int nodePort = api.nodePort.endpoint().port();
         tenants.enrollment().start(nodePort, api.enrollPort.port(), base.watchdog());

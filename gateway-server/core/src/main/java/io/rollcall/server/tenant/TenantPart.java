@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant;
 
+import java.time.Duration;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -35,12 +36,10 @@ public record TenantPart(
             BasePart base, RecordStore store, Audit audit, Freshness freshness, ReloadReports reports)
             throws IOException {
         DamagedRecords records = new DamagedRecords(store);
-        NamespaceQuotas quotas = new NamespaceQuotas(
-                Map.of(),
-                new GatewayBudget(
-                        Runtime.getRuntime().maxMemory(), base.config().get(Setting.MAX_CONNECTIONS)));
+        GatewayBudget budget = new GatewayBudget(Runtime.getRuntime().maxMemory(), base.config().get(Setting.MAX_CONNECTIONS));
+NamespaceQuotas quotas = new NamespaceQuotas(Map.of(), budget);
 
-        CertificateBlocklist blocklist = new CertificateBlocklist(records);
+        CertificateBlocklist blocklist = new CertificateBlocklist(records, budget);
         TrustPolicies policies = new TrustPolicies(blocklist::contains);
         blocklist.onChange(namespace -> {
             policies.advanceGeneration(namespace);
@@ -48,14 +47,14 @@ public record TenantPart(
         });
 
         SharedExecutors threads = base.threads();
+budget.alarmChecks(base.alarms(), base.ticker()).forEach(check -> threads.repeat(check, Duration.ofSeconds(1)));
         TrustPolicyLoader loader = new TrustPolicyLoader(
-                policies, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
+                policies, budget, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
         Enrollment enrollment = new Enrollment(base, records, freshness, loader, quotas, audit, reports);
         base.lifecycle().register(enrollment);
         // The import comes first, so that no record is served that the file has replaced or removed since the last run.
         NamespaceImport imports = new NamespaceImport(base.config(), enrollment.editor(), loader, reports);
         enrollment.served().update();
-        imports.checkExpiry();
         return new TenantPart(records, quotas, blocklist, policies, enrollment, imports);
     }
 

@@ -117,6 +117,23 @@ final class HeldStreams implements AutoCloseable {
         }
     }
 
+    /**
+     * Opens a stream and sends parts of a request that never ends. Each part shares a full TLS record with a frame of
+     * an unknown type, which the gateway ignores (RFC 9113 §5.5).
+     */
+    void openIncomplete(int parts, int partBytes) throws Exception {
+        Connection connection = connection(NO_WINDOW);
+        int stream = 2 * connection.streamCount++ + 1;
+        connection.open.add(stream);
+        byte[] headers = RawHttp2.call("GatewayService/RegisterNode", Map.ofEntries(bearer(credentials)));
+        connection.wire.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, headers)
+            .frame(RawHttp2.DATA, 0, stream, ByteBuffer.allocate(PREFIX_BYTES).putInt(1, 65_000).array());
+        for (int part = 0; part < parts; part++) {
+            connection.wire.frame(RawHttp2.DATA, 0, stream, new byte[partBytes]).frame(0x7f, 0, 0, new byte[16_000 - partBytes]).flush();
+        }
+        drain(connection);
+    }
+
     /** Sends the given messages on every open stream. */
     void sendOnAll(byte[] messages) throws IOException, Http2Exception {
         for (Connection connection : connections) {
@@ -148,6 +165,13 @@ final class HeldStreams implements AutoCloseable {
         connection.pendingAcks++;
         connections.add(connection);
         return connection;
+    }
+
+    /** Closes the newest connection if it has no stream, because the gateway may have refused it. */
+    void dropIdleConnection() throws IOException {
+        if (connections.get(connections.size() - 1).open.isEmpty()) {
+            connections.remove(connections.size() - 1).wire.close();
+        }
     }
 
     /** Reads all pending frames on all connections. */

@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.api;
 
+import io.rollcall.systemtests.harness.RunningGateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -92,11 +93,11 @@ class MemoryBudgetIT {
         }
     }
 
-    private static DevCredentials greedy(GatewayProcess gateway, int number) {
+    static DevCredentials greedy(RunningGateway gateway, int number) {
         return gateway.certs().namespace("greedy-" + number).node(1);
     }
 
-    private static void fillStateAndHistory(GatewayProcess gateway, String namespace) throws Exception {
+    static void fillStateAndHistory(GatewayProcess gateway, String namespace) throws Exception {
         for (int id = 1; id <= 10; id++) {
             DevCredentials node = gateway.certs().namespace(namespace).node(id);
             try (MemberChannel channel = new MemberChannel(gateway, node.credential(), node.token())) {
@@ -160,7 +161,7 @@ class MemoryBudgetIT {
         }
     }
 
-    private static double claimed(GatewayProcess gateway) throws Exception {
+    static double claimed(GatewayProcess gateway) throws Exception {
         return ConsoleHttp.scrape(gateway)
                 .lines()
                 .filter(line -> line.startsWith("rollcall_memory_claimed_bytes"))

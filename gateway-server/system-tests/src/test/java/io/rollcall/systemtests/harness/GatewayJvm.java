@@ -43,7 +43,7 @@ public final class GatewayJvm {
         return this;
     }
 
-    /** Uses the shipped options with another heap size. The default's memory budget admits about 1,700 nodes. */
+    /** Uses the shipped options with another heap size. The default's memory budget admits about 1,300 nodes. */
     public GatewayJvm heap(String size) {
         options = shippedOptions();
         options.add("-Xmx" + size);

@@ -1,5 +1,6 @@
 package io.rollcall.server.app.check;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.cert.ServerCertificate;
@@ -128,7 +129,7 @@ public final class ConfigCheck {
 
     /** Returns the problems of each configured namespace, and raises the alarms that a start would raise for it. */
     private SortedMap<NamespaceName, List<String>> checkNamespaces(TrustPolicies policies) {
-        TrustPolicyLoader loader = new TrustPolicyLoader(policies, clock, alarms, new NoAudit(), idle, idle);
+        TrustPolicyLoader loader = new TrustPolicyLoader(policies, new GatewayBudget(0, 0), clock, alarms, new NoAudit(), idle, idle);
         // The store, which this check does not read, may hold further namespaces.
         boolean mayHaveManaged = Cluster.hasPeerPort(config)
                 || config.get(Setting.MASTER_KEY_FILE).isPresent();

@@ -1,5 +1,6 @@
 package io.rollcall.server.access.admission;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -44,6 +45,9 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
      */
     static final int MEMORY_EXPANSION_FACTOR = 24;
 
+    /** Each fragment of a request has its own buffer, so it counts as at least this many bytes. */
+    private static final int MIN_FRAGMENT_BYTES = 64;
+
     private static final Context.Key<RequestTracer> KEY = Context.key("rollcall-inbound-buffering");
 
     @Override
@@ -60,6 +64,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
     static final class RequestTracer extends ServerStreamTracer {
         private long receivedBytes;
         private long reservedBytes;
+private int reservedFactor;
         private @Nullable OpenCalls calls;
         private @Nullable Quotas limits;
         private @Nullable Consumer<RefusedException> refuse;
@@ -87,9 +92,9 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
 
         @Override
         public void inboundWireSize(long bytes) {
-            receivedBytes += bytes;
+            receivedBytes += Math.max(bytes, MIN_FRAGMENT_BYTES);
             if (receivedBytes > SMALL_BYTES) {
-                reserve(receivedBytes);
+                reserve(receivedBytes, GatewayBudget.DIRECT_FACTOR);
             }
         }
 
@@ -97,7 +102,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
         public void inboundMessageRead(int number, long wireBytes, long bytes) {
             long size = Math.max(wireBytes, bytes);
             if (isSingleRequest && !isDelivered && size > SMALL_COMPLETE_BYTES) {
-                reserve(size * MEMORY_EXPANSION_FACTOR);
+                reserve(size * MEMORY_EXPANSION_FACTOR, 1);
             } else {
                 release();
             }
@@ -114,17 +119,18 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
             release();
         }
 
-        private void reserve(long bytes) {
+        private void reserve(long bytes, int budgetFactor) {
             if (calls == null || limits == null || refuse == null) {
                 return;
             }
             // Release this request's previous reservation before reserving its new total. The order matters for a
             // request that is larger than the quota, which is accepted only if nothing else is buffered. A leftover
             // reservation would count as other buffered data and cause the request to be refused.
-            calls.releaseRequest(reservedBytes);
+            calls.releaseRequest(reservedBytes, reservedFactor);
             reservedBytes = 0;
             try {
-                calls.reserveRequest(bytes, limits);
+                calls.reserveRequest(bytes, budgetFactor, limits);
+reservedFactor = budgetFactor;
                 reservedBytes = bytes;
             } catch (RefusedException e) {
                 refuse.accept(e);
@@ -133,7 +139,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
 
         private void release() {
             if (calls != null && reservedBytes > 0) {
-                calls.releaseRequest(reservedBytes);
+                calls.releaseRequest(reservedBytes, reservedFactor);
             }
             receivedBytes = 0;
             reservedBytes = 0;

@@ -127,7 +127,7 @@ public final class OpenCalls {
      * @throws RefusedException if the namespace would exceed {@code Quotas.bufferedBytes}
      */
     void reserveReply(long bytes, Quotas quotas) {
-        if (!tryReserve(bytes, GatewayBudget.REPLY_FACTOR, quotas)) {
+        if (!tryReserve(bytes, GatewayBudget.DIRECT_FACTOR, quotas)) {
             throw Refusal.RESPONSE_BUFFER_FULL
                     .because("this namespace's clients have too many unread replies (limit: "
                             + quotas.bufferedBytes()
@@ -137,12 +137,12 @@ public final class OpenCalls {
     }
 
     /**
-     * Reserves buffer space for an incomplete request.
+     * Reserves buffer space for an incomplete request, of which each byte costs the budget {@code budgetFactor}.
      *
      * @throws RefusedException if the namespace would exceed {@code Quotas.bufferedBytes}
      */
-    void reserveRequest(long bytes, Quotas quotas) {
-        if (!tryReserve(bytes, 1, quotas)) {
+    void reserveRequest(long bytes, int budgetFactor, Quotas quotas) {
+        if (!tryReserve(bytes, budgetFactor, quotas)) {
             throw Refusal.REQUEST_BUFFER_FULL
                     .because("this namespace's partially received requests use too much memory (limit: "
                             + quotas.bufferedBytes() + " bytes" + DERIVED + "); finish sending those requests first")
@@ -165,11 +165,11 @@ public final class OpenCalls {
     /** Releases the buffer space of a reply that has been delivered or abandoned. */
     void releaseReply(long bytes) {
         buffered.addAndGet(-bytes);
-        budget.release(bytes * GatewayBudget.REPLY_FACTOR);
+        budget.release(bytes * GatewayBudget.DIRECT_FACTOR);
     }
 
-    void releaseRequest(long bytes) {
+    void releaseRequest(long bytes, int budgetFactor) {
         buffered.addAndGet(-bytes);
-        budget.release(bytes);
+        budget.release(bytes * budgetFactor);
     }
 }

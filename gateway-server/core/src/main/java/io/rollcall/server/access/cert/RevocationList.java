@@ -1,5 +1,6 @@
 package io.rollcall.server.access.cert;
 
+import com.google.common.collect.Maps;
 import io.rollcall.server.base.system.InputFile;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -42,13 +43,14 @@ public record RevocationList(
         String source,
         List<CrlVersion> crls,
         List<X500Principal> unverified,
-        Map<X500Principal, Set<BigInteger>> serials,
-        Map<X500Principal, Set<BigInteger>> namesakeSerials,
+        Map<X500Principal, SerialNumbers> serials,
+        Map<X500Principal, SerialNumbers> namesakeSerials,
         Optional<Lifetime> lifetime) {
     static final RevocationList NONE =
             new RevocationList("", List.of(), List.of(), Map.of(), Map.of(), Optional.empty());
 
     private static final int MAX_CRLS = TrustBundle.MAX_CAS;
+    private static final int MAX_ISSUER_BYTES = 2048; // A parsed name is far larger than the budget assumes for a CRL.
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
 
     public RevocationList {
@@ -59,14 +61,14 @@ public record RevocationList(
     }
 
     /**
-     * Loads and validates the CRLs in a file.
+     * Loads and validates the CRLs in a file. Only one file is parsed at a time, because that can take 80 MiB of heap.
      *
      * @param purpose a description of the file for error messages, such as "revocation list of alpha" for namespace
      *     alpha
      * @throws IllegalArgumentException if the file exceeds a limit or contains an invalid CRL. The message identifies
      *     the CRL.
      */
-    static RevocationList load(String purpose, InputFile file, TrustBundle bundle, Instant now) {
+    static synchronized RevocationList load(String purpose, InputFile file, TrustBundle bundle, Instant now) {
         String source = purpose + ": " + file;
         List<X509CRL> all = PemFile.revocationLists(purpose, file);
         if (all.size() > MAX_CRLS) {
@@ -75,11 +77,14 @@ public record RevocationList(
         }
         List<CrlVersion> crls = new ArrayList<>();
         List<X500Principal> unverified = new ArrayList<>();
-        Map<X500Principal, Set<BigInteger>> serials = new HashMap<>();
-        Map<X500Principal, Set<BigInteger>> namesakeSerials = new HashMap<>();
+        Map<X500Principal, List<BigInteger>> serials = new HashMap<>();
+        Map<X500Principal, List<BigInteger>> namesakeSerials = new HashMap<>();
         Stream.Builder<Lifetime> lifetimes = Stream.builder();
         for (X509CRL crl : all) {
             X500Principal issuer = crl.getIssuerX500Principal();
+            if (issuer.getEncoded().length > MAX_ISSUER_BYTES) {
+                throw new IllegalArgumentException(source + " contains a CRL whose issuer has more than " + MAX_ISSUER_BYTES + " bytes; use a CA with a shorter name");
+            }
             Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
             if (signer.isPresent()) {
                 check(crl, name(source, issuer), now);
@@ -92,16 +97,16 @@ public record RevocationList(
             }
             boolean isNamesake = signer.isEmpty()
                     && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty();
-            Set<BigInteger> issuerSerials =
-                    (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new HashSet<>());
+            List<BigInteger> issuerSerials =
+                    (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new ArrayList<>());
             entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
         }
         return new RevocationList(
                 source,
                 crls,
                 unverified,
-                serials,
-                namesakeSerials,
+Maps.transformValues(serials, SerialNumbers::of),
+Maps.transformValues(namesakeSerials, SerialNumbers::of),
                 lifetimes.build().min(Comparator.comparing(Lifetime::end)));
     }
 
@@ -192,7 +197,7 @@ public record RevocationList(
     }
 
     private void requireDispensable(CrlVersion crl, TrustBundle bundle, String replacement) {
-        if (!serials.getOrDefault(crl.issuer(), Set.of()).isEmpty() && crl.isSignerIn(bundle)) {
+        if (!serials.getOrDefault(crl.issuer(), SerialNumbers.NONE).equals(SerialNumbers.NONE) && crl.isSignerIn(bundle)) {
             throw new IllegalArgumentException(replacement + " lacks the CRL of '" + crl.issuer()
                     + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
         }
@@ -232,8 +237,8 @@ public record RevocationList(
         return Optional.empty();
     }
 
-    private static boolean isListed(Map<X500Principal, Set<BigInteger>> byIssuer, X509Certificate certificate) {
-        return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), Set.of())
+    private static boolean isListed(Map<X500Principal, SerialNumbers> byIssuer, X509Certificate certificate) {
+        return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), SerialNumbers.NONE)
                 .contains(certificate.getSerialNumber());
     }
 }

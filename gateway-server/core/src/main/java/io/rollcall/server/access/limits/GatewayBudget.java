@@ -1,5 +1,9 @@
 package io.rollcall.server.access.limits;
 
+import com.github.benmanes.caffeine.cache.Ticker;
+import java.util.function.ToLongFunction;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -15,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * this budget limits their sum (I4). Thread-safe.
  */
 public final class GatewayBudget implements RegistryListener {
-    /** Direct memory is scarcer than heap, so each byte of an unread reply counts as this many. */
-    public static final int REPLY_FACTOR = 4;
+    /** Direct memory is scarcer than heap, so each byte of an unread reply or a partial request counts as this many. */
+    public static final int DIRECT_FACTOR = 4;
 
     /** The heap for the program itself, the console's caches, the token caches, the audit queue and watch histories. */
     private static final long BASE_HEAP_BYTES = (112 << 20) + RetainedHistory.SHARED_BYTES;
@@ -39,11 +43,30 @@ public final class GatewayBudget implements RegistryListener {
 
     /** Returns the direct memory that the budget of this heap can hand out, in bytes. */
     public static long directMemoryFor(long heapBytes) {
-        return BASE_DIRECT_BYTES + memoryFor(heapBytes) / REPLY_FACTOR;
+        return BASE_DIRECT_BYTES + memoryFor(heapBytes) / DIRECT_FACTOR;
     }
 
     public NamespaceBudget of(NamespaceName namespace) {
         return namespaces.computeIfAbsent(namespace, absent -> new NamespaceBudget(memory, connections));
+    }
+
+    public NamespaceBudget of(String namespace) {
+        return of(new NamespaceName(namespace));
+    }
+
+    /** Returns the checks that raise and clear the alarms about this budget. Run each once a second. */
+    public List<Runnable> alarmChecks(Alarms alarms, Ticker ticker) {
+        return List.of(
+                new BudgetAlarm(AlarmType.MEMORY_BUDGET, memory, () -> largest(NamespaceBudget::claimedBytes), alarms, ticker),
+                new BudgetAlarm(AlarmType.CONNECTION_BUDGET, connections, () -> largest(NamespaceBudget::claimedConnections), alarms, ticker));
+    }
+
+    private String largest(ToLongFunction<NamespaceBudget> claim) {
+        return namespaces.entrySet().stream()
+                .map(entry -> Map.entry(entry.getKey().value(), claim.applyAsLong(entry.getValue())))
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse("no namespace");
     }
 
     /** Returns the memory, in bytes. */

@@ -34,11 +34,27 @@ public final class NamespaceBudget {
     private static final int METADATA_COPIES = 4;
 
     private static final int NODE_ID_BYTES = 256;
-    private static final int IDENTITY_BYTES = 4 << 10;
+
+    /** An identity, a join token or a block, with the longest reason, so that a revocation needs no further room. */
+    public static final long RECORD_BYTES = 4 << 10;
+
+    /** The memory for each character of certificates or keys, which are kept both as text and as parsed objects. */
+    public static final long PARSED_FACTOR = 16;
+
+    /** The part of {@link #EMPTY_BYTES} that pays for the first records. */
+    private static final int INCLUDED_RECORD_BYTES = 48 << 10;
+
+    public static final String NO_ROOM = "the gateway's memory budget has no room for this change; remove what the"
+            + " namespace no longer needs, or have the gateway's memory limit or -Xmx raised";
+
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     private final SharedCapacity.Account memory;
     private final SharedCapacity.Account connections;
+
+    /** Records have their own account, so that a large CRL uses neither the nodes' share nor their small loan. */
+    private final SharedCapacity.Account records;
+
     private boolean isServed;
     private long stateBytes;
     private long prepaidBytes;
@@ -46,6 +62,31 @@ public final class NamespaceBudget {
     NamespaceBudget(SharedCapacity memory, SharedCapacity connections) {
         this.memory = memory.new Account();
         this.connections = connections.new Account();
+        this.records = memory.new Account();
+        addRecords(-INCLUDED_RECORD_BYTES);
+    }
+
+    long claimedBytes() {
+        return memory.claimed() + records.claimed();
+    }
+
+    long claimedConnections() {
+        return connections.claimed();
+    }
+
+    /** Charges records that are already stored, and therefore cannot be refused, or releases a negative amount. */
+    public void addRecords(long bytes) {
+        records.add(bytes, 0, 0);
+    }
+
+    /** Like {@link #addRecords}, but returns false, and charges nothing, if there is no room. */
+    public boolean tryAddRecords(long bytes) {
+        return records.tryAdd(bytes, 0, 0);
+    }
+
+    /** Reserves nothing, so concurrent requests can exceed the budget by one record each. */
+    public boolean hasRoomForRecord() {
+        return records.hasRoom(RECORD_BYTES);
     }
 
     synchronized void setServed(boolean served) {
@@ -72,7 +113,7 @@ public final class NamespaceBudget {
 
     /** Includes one list of all nodes, without which no watch could start. */
     private static long prepaidFor(long liveNodes, long detailBytes) {
-        return PREPAID_BYTES * liveNodes + GatewayBudget.REPLY_FACTOR * detailBytes;
+        return PREPAID_BYTES * liveNodes + GatewayBudget.DIRECT_FACTOR * detailBytes;
     }
 
     private void setState(long bytes, long prepaid) {
@@ -134,13 +175,11 @@ public final class NamespaceBudget {
 
     /** Reserves nothing, so concurrent enrollments can exceed the budget by one identity each. */
     public boolean hasRoomForIdentity() {
-        boolean hasRoom = memory.tryAdd(IDENTITY_BYTES, 0, 0);
-        addIdentities(hasRoom ? -1 : 0);
-        return hasRoom;
+        return memory.hasRoom(RECORD_BYTES) && hasRoomForRecord();
     }
 
     public void addIdentities(int count) {
-        memory.add((long) IDENTITY_BYTES * count, 0, 0);
+        memory.add(RECORD_BYTES * count, 0, 0);
     }
 
     public static RefusedException exhausted() {

@@ -1,5 +1,6 @@
 package io.rollcall.server.access.token;
 
+import io.rollcall.server.access.limits.NamespaceBudget;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.https.BoundedHttpClient;
@@ -122,7 +123,8 @@ public final class RemoteJwks implements KeySource {
     private volatile @Nullable String lastError;
     private boolean isStopped; // guarded by this
     private @Nullable Thread downloading; // guarded by this
-    private boolean isActive; // guarded by this
+    private @Nullable NamespaceBudget budget; // guarded by this; null unless active
+    private long chargedBytes; // guarded by this
     private @Nullable ScheduledFuture<?> schedule; // guarded by this
 
     /** @throws IllegalArgumentException if the address is not a valid URL */
@@ -172,14 +174,15 @@ public final class RemoteJwks implements KeySource {
         return Optional.ofNullable(lastError);
     }
 
-    /** Starts notifying the listener of fetch results. Until this method is called, results are not reported. */
-    public synchronized void activate() {
-        isActive = true;
+    /** Starts notifying the listener of fetch results, and charging the fetched keys to the budget. */
+    public synchronized void activate(NamespaceBudget payer) {
+        budget = payer;
     }
 
     /** Stops fetching, and cancels a running download. The listener is not notified after this method returns. */
     public synchronized void stop() {
-        isActive = false;
+        charge(0);
+budget = null;
         isStopped = true;
         if (downloading != null) {
             downloading.interrupt();
@@ -269,6 +272,7 @@ public final class RemoteJwks implements KeySource {
             TokenKeys keys = previous != null && content.equals(previous.content)
                     ? previous.keys
                     : reader.parse("signing keys at " + address, content);
+            charge(NamespaceBudget.PARSED_FACTOR * content.length());
             lastGood = new Fetched(content, keys, startNanos);
             lastError = null;
             notifyListener(Listener::fetched);
@@ -284,6 +288,19 @@ public final class RemoteJwks implements KeySource {
         } catch (RuntimeException | Error e) {
             failedUnexpectedly(e); // Catch everything: an uncaught error would stop all future fetches.
         }
+    }
+
+    /** The first keys are never refused, because the gateway may have served them before it restarted. */
+    private synchronized void charge(long bytes) {
+        if (budget == null) {
+            return;
+        }
+        if (chargedBytes == 0) {
+            budget.addRecords(bytes);
+        } else if (!budget.tryAddRecords(bytes - chargedBytes)) {
+            throw new IllegalArgumentException("signing keys at " + address + ": " + NamespaceBudget.NO_ROOM);
+        }
+        chargedBytes = bytes;
     }
 
     private String download() throws IOException {
@@ -321,7 +338,7 @@ public final class RemoteJwks implements KeySource {
     }
 
     private synchronized void notifyListener(Consumer<Listener> event) {
-        if (isActive) {
+        if (budget != null) {
             event.accept(listener);
         }
     }

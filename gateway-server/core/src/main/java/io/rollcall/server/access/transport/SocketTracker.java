@@ -134,6 +134,7 @@ public final class SocketTracker implements AutoCloseable {
             public Attributes transportReady(Attributes connection) {
                 SocketAddress remote = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
                 Channel socket = open.get(new AddressPair(connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), remote));
+                Optional.ofNullable(socket).ifPresent(DataFrameCopier::install);
                 return socket == null // The socket has already closed.
                         ? connection
                         : connection.toBuilder()

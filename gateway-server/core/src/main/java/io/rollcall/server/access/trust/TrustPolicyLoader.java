@@ -1,5 +1,6 @@
 package io.rollcall.server.access.trust;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import com.github.benmanes.caffeine.cache.AsyncCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
@@ -37,6 +38,7 @@ public final class TrustPolicyLoader {
     private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     private final TrustPolicies policies;
+private final GatewayBudget budget;
     private final Clock clock;
     private final Alarms alarms;
     private final KeySetListener listener;
@@ -56,13 +58,14 @@ public final class TrustPolicyLoader {
      * @param fetchers runs the fetches, with a separate thread for each URL
      */
     public TrustPolicyLoader(
-            TrustPolicies policies,
+            TrustPolicies policies, GatewayBudget budget,
             Clock clock,
             Alarms alarms,
             KeySetListener listener,
             ScheduledExecutorService scheduler,
             Executor fetchers) {
         this.policies = policies;
+this.budget = budget;
         this.clock = clock;
         this.alarms = alarms;
         this.listener = listener;
@@ -141,7 +144,7 @@ public final class TrustPolicyLoader {
             stop(activeSources.remove(name));
             alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, name));
             if (keys instanceof RemoteJwks remote) {
-                remote.activate(); // Activate before starting, so that the listener receives the first fetch result.
+                remote.activate(budget.of(name)); // This comes first, so that the listener receives the first result.
                 activeSources.put(name, remote.start());
             }
         }

@@ -59,8 +59,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         /** The changed peer-certificate, peer-key-file, peer-ca or peer-crl is unusable. Fix the file. */
         PEERS,
         /**
-         * A namespace's trust bundle, CRL or key set is unusable. Fix it. Without an earlier valid version, the
-         * namespace is not served.
+         * A namespace's trust bundle, CRL or key set is unusable or exceeds the memory budget. Fix it, or add memory.
+         * Without an earlier valid version, the namespace is not served.
          */
         TRUST_POLICY,
         /**
@@ -176,6 +176,10 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * File descriptors are exhausted, so new connections wait. Raise the open file limit, or lower max-connections.
          */
         OPEN_FILES,
+        /** Namespaces cannot borrow more memory. Raise the memory limit or -Xmx, or lower the largest ones' quotas. */
+        MEMORY_BUDGET,
+        /** Namespaces cannot borrow more connections. Raise max-connections, or lower quota-connections. */
+        CONNECTION_BUDGET,
         /** Two processes keep replacing each other's session. Give each its own node ID and credentials. */
         DUPLICATE_NODE,
         /**

@@ -16,7 +16,7 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     public static final String JWKS = "jwks";
 
     static final String BUNDLE = "trust-bundle";
-    static final String CRL = "crl";
+    public static final String CRL = "crl";
     static final String JWKS_CA = "jwks-ca";
     static final String RSA_ALGORITHM = "jwks-rsa-algorithm";
     static final String ISSUER = "issuer";

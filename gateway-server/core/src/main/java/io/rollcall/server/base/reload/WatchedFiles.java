@@ -87,6 +87,10 @@ public final class WatchedFiles {
         load(Trigger.START);
     }
 
+    public boolean isPending() {
+        return isPending;
+    }
+
     /** Makes the next check reload the files even if they have not changed. */
     public void requestReload() {
         isPending = true;

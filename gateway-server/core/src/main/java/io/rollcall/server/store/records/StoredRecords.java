@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,6 +59,7 @@ public final class StoredRecords<T> {
     private final Kind kind;
     private final Class<T> type;
     private final Listener<T> listener;
+    private volatile ObjIntConsumer<T> meter = (record, count) -> {};
     private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
 
     /**
@@ -147,6 +149,24 @@ public final class StoredRecords<T> {
                         e);
             }
         }
+    }
+
+    /**
+     * Reports each record that is in the cache or enters it with 1, and each that leaves it with -1, whichever gateway
+     * wrote it. Call this once, before the first write. The consumer must not block.
+     */
+    public synchronized void meter(ObjIntConsumer<T> consumer) {
+        meter = consumer;
+        byKey.forEach((key, cached) -> {
+            try {
+                consumer.accept(cached.value(), 1);
+            } catch (RuntimeException damaged) { // For example, the name of its namespace is invalid (D3).
+                if (!store.quarantine(kind, key, Objects.requireNonNull(cached.json()))) {
+                    throw damaged;
+                }
+                byKey.remove(key);
+            }
+        });
     }
 
     public Optional<T> get(String key) {
@@ -283,11 +303,16 @@ public final class StoredRecords<T> {
     private void cache(String key, @Nullable T value, @Nullable String json, boolean isStored) {
         if (value != null) {
             Cached<T> before = byKey.put(key, new Cached<>(value, json, isStored));
+            meter.accept(value, 1);
+            if (before != null) {
+                meter.accept(before.value(), -1);
+            }
             listener.changed(value, before == null ? null : before.value(), value);
             return;
         }
         Cached<T> removed = byKey.remove(key);
         if (removed != null) {
+            meter.accept(removed.value(), -1);
             listener.changed(removed.value(), removed.value(), null);
         }
     }

@@ -113,7 +113,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         Namespaces records = new Namespaces(store, onRecord, quotas.budget(), clock);
         ManagedNamespaces namespaces =
                 new ManagedNamespaces(records, authorities, () -> config.get(Setting.TRUST_DOMAIN), random, clock);
-        JoinTokens tokens = new JoinTokens(store, changed, random, clock);
+        JoinTokens tokens = new JoinTokens(store, quotas.budget(), changed, random, clock);
         Identities identities = new Identities(
                 store,
                 tokens,
@@ -128,7 +128,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         editor = new NamespaceEditor(namespaces, served, loader, () -> config, random, clock);
 
         kubernetesKeys = new KubernetesKeys(
-                LocalCluster.ofThisProcess(),
+                LocalCluster.ofThisProcess(), quotas.budget(),
                 reports.alarms(),
                 base.threads().timers,
                 base.threads().fetchers,

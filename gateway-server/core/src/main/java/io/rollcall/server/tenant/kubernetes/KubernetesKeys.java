@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.kubernetes;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.token.RemoteJwks;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KubernetesKeys {
     private final LocalCluster local;
+private final GatewayBudget budget;
     private final Alarms alarms;
     private final ScheduledExecutorService scheduler;
     private final Executor fetchers;
@@ -53,8 +55,9 @@ public final class KubernetesKeys {
 
     /** @param fetchers must provide a thread for each slow key set */
     public KubernetesKeys(
-            LocalCluster local, Alarms alarms, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {
+            LocalCluster local, GatewayBudget budget, Alarms alarms, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {
         this.local = local;
+this.budget = budget;
         this.alarms = alarms;
         this.scheduler = scheduler;
         this.fetchers = fetchers;
@@ -91,7 +94,7 @@ public final class KubernetesKeys {
                     policy,
                     new RemoteJwks.Dependencies(source.downloader(), scheduler, fetchers, ticker),
                     listener);
-            keys.activate();
+            keys.activate(budget.of(namespace));
             return new Entry(new Cluster(rule), policy, source.issuer(), keys.start());
         } catch (IllegalArgumentException e) {
             // The rule was configured at another gateway, or restored from a backup.

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.namespace;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.config.ExternalTrust;
@@ -46,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * record then stays (I3).
  */
 public final class NamespaceEditor {
+    /** At startup, an import that needs more bytes waits until the registered nodes have been charged. */
+    private static final long MAX_EARLY_GROWTH = 1 << 20;
+
     private final ManagedNamespaces managed;
     private final Namespaces records;
     private final ServedNamespaces served;
@@ -55,6 +59,7 @@ public final class NamespaceEditor {
     private final NamespaceSettings explicitTimeouts;
     private final SecureRandom random;
     private final Clock clock;
+    private final Set<NamespaceName> importsWithoutRoom = ConcurrentHashMap.newKeySet();
 
     /** The last step of {@link #apply}. */
     public enum Step {
@@ -133,7 +138,7 @@ public final class NamespaceEditor {
                 requireCanReplace(draft, trust, loader.validate(config.get().identity(), trust));
                 loader.probeKeys(config.get().identity(), trust, true);
                 if (last == Step.STORE) {
-                    records.put(previous, draft.next(), draft.chunks(), conditions);
+                    store(trust.name(), draft, conditions);
                 }
             }
             served.update(trust.name());
@@ -170,7 +175,7 @@ public final class NamespaceEditor {
                 }
                 List<Change> conditions = previous == null ? requireCanCreate(by, name, newName) : by.conditions();
                 if (last == Step.STORE) {
-                    records.put(previous, next, Map.of(), conditions);
+                    records.putIfRoom(previous, next, Map.of(), conditions);
                 }
             }
             served.update(name);
@@ -212,15 +217,31 @@ public final class NamespaceEditor {
         }
     }
 
+    private void store(NamespaceName name, Draft draft, List<Change> conditions) throws IOException, ChangeRefusedException {
+        try {
+            records.putIfRoom(draft.previous(), draft.next(), draft.chunks(), conditions);
+            served.clearRefusal(name);
+        } catch (ChangeRefusedException noRoom) {
+            served.reportRefusal(name);
+            throw noRoom;
+        }
+    }
+
     /** Like {@link #apply}, but the section replaces all settings, and a slow key set URL does not block. */
-    Outcome importSection(NamespaceDefinition.External definition) throws IOException {
+    Outcome importSection(NamespaceDefinition.External definition, boolean isStarting) throws IOException {
         ExternalTrust trust = definition.trust();
         try {
+            NamespaceRecord previous = records.findLatest(trust.name().value()).orElse(null);
+            if (importsWithoutRoom.remove(trust.name())) { // The retry in each second must not parse a large CRL.
+                records.reserve(previous, draft(previous, Source.FILE, trust, definition.settings()).next()).run();
+            }
             TrustMaterial material = loader.validate(config.get().identity(), trust);
-            Draft draft = draft(
-                    records.findLatest(trust.name().value()).orElse(null), Source.FILE, trust, definition.settings());
+            Draft draft = draft(previous, Source.FILE, trust, definition.settings());
             if (draft.next().equals(draft.previous())) {
                 return Outcome.UNCHANGED;
+            }
+            if (isStarting && draft.next().growthSince(previous) > MAX_EARLY_GROWTH) {
+                return Outcome.RETRY;
             }
             requireCanReplace(draft, trust, material);
             // The gateway must start while an issuer is down, so only a URL that would replace keys is tried.
@@ -228,8 +249,11 @@ public final class NamespaceEditor {
                     && !loader.probeKeys(config.get().identity(), trust, false)) {
                 return Outcome.RETRY;
             }
-            records.put(draft.previous(), draft.next(), draft.chunks(), List.of());
+            records.putIfRoom(previous, draft.next(), draft.chunks(), List.of());
             return Outcome.APPLIED;
+        } catch (ChangeRefusedException noRoom) {
+            importsWithoutRoom.add(trust.name());
+            throw new IllegalArgumentException(noRoom.getMessage(), noRoom);
         } finally {
             served.update(trust.name()); // At startup, this serves the previous record if the files are refused.
         }
@@ -291,7 +315,7 @@ public final class NamespaceEditor {
         if (issuing != null) {
             next = next.with(Objects.requireNonNull(previous.issued()).withSettings(issuing, clock.instant()));
         }
-        records.put(previous, next, Map.of(), by.conditions());
+        records.putIfRoom(previous, next, Map.of(), by.conditions());
         served.update(new NamespaceName(next.name()));
     }
 

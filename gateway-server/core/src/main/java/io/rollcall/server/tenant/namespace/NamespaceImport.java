@@ -46,6 +46,7 @@ public final class NamespaceImport implements Reloadable {
     private final ReloadReports reports;
     private final Map<NamespaceName, WatchedFiles> watched = new TreeMap<>();
     private final Map<NamespaceName, Section> sections = new HashMap<>();
+private boolean isStarting = true;
 
     /** A change to any of these values requires another import. */
     private record Section(NamespaceConfig trust, NamespaceSettings settings, boolean dev) {}
@@ -62,6 +63,13 @@ public final class NamespaceImport implements Reloadable {
         this.reports = reports;
         configure(config);
         files().forEach(WatchedFiles::loadInitially);
+        isStarting = false;
+    }
+
+    /** Imports the large files that have changed. Call this once the registry is loaded, and before nodes are served. */
+    public void finishStart() {
+        files().stream().filter(WatchedFiles::isPending).forEach(WatchedFiles::loadInitially);
+        checkExpiry();
     }
 
     static AlarmText alarmText(boolean isServed) {
@@ -97,7 +105,7 @@ public final class NamespaceImport implements Reloadable {
                 Subject.of(AlarmType.TRUST_POLICY, name),
                 () -> alarmText(loader.policies().serves(name)),
                 () -> editor.importSection(
-                        new NamespaceDefinition.External(section.trust().trustOnDisk(), section.settings())));
+                        new NamespaceDefinition.External(section.trust().trustOnDisk(), section.settings()), isStarting));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.namespace;
 
+import io.rollcall.server.access.limits.NamespaceBudget;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
 import io.rollcall.issuer.PemText;
@@ -64,6 +65,7 @@ public final class ServedNamespaces {
     private final Clock clock;
     private final Map<String, Applied> applied = new ConcurrentHashMap<>();
     private final Set<String> failing = new HashSet<>();
+private final Set<NamespaceName> refused = new HashSet<>();
     /** The namespaces that can change without a new record, because they are failing, deferred or rotating a CA. */
     private final Set<NamespaceName> unsettled = new HashSet<>();
 
@@ -135,6 +137,7 @@ public final class ServedNamespaces {
                 && (record == null || !record.id().equals(before.namespace().id()))) {
             applied.remove(name.value());
             loader.drop(name);
+clearRefusal(name);
             undecryptable.remove(name.value());
             log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
         }
@@ -168,6 +171,7 @@ public final class ServedNamespaces {
             loader.policies().put(policy(name, issued, wanted));
         } else if (!wanted.hasSameExternalTrust(before)) {
             loader.apply(wanted.config().identity(), records.load(name, Objects.requireNonNull(record.external())));
+clearRefusal(name);
             log.atInfo().addKeyValue("namespace", name).log("{}: loaded the trust bundle, CRL and signing keys", name);
         }
         applied.put(name.value(), wanted);
@@ -175,6 +179,21 @@ public final class ServedNamespaces {
             undecryptable.remove(name.value());
         } else {
             undecryptable.add(name.value());
+        }
+    }
+
+    /** Raises an alarm until trust is applied again, because a job that uploads CRLs may ignore their refusal. */
+    synchronized void reportRefusal(NamespaceName name) {
+        if (applied.containsKey(name.value())) {
+            refused.add(name);
+            AlarmText text = NamespaceImport.alarmText(true);
+            alarms.raise(Subject.of(AlarmType.TRUST_POLICY, name), text.problem(), text.consequence(), NamespaceBudget.NO_ROOM);
+        }
+    }
+
+    synchronized void clearRefusal(NamespaceName name) {
+        if (refused.remove(name)) {
+            alarms.clear(Subject.of(AlarmType.TRUST_POLICY, name));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.rollcall.server.tenant.state;
 
+import io.rollcall.server.access.limits.GatewayBudget;
+import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
+
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -25,13 +28,14 @@ public final class CertificateBlocklist {
     private volatile Consumer<NamespaceName> onChange = namespace -> {};
 
     /** @throws IOException if the store is unreadable or corrupt */
-    public CertificateBlocklist(RecordStore store) throws IOException {
+    public CertificateBlocklist(RecordStore store, GatewayBudget budget) throws IOException {
         blocks = new StoredRecords<>(
                 store,
                 RecordStore.Kind.CERTIFICATE_BLOCK,
                 CertificateBlock.class,
                 (block, before, after) ->
                         onChange.accept(new NamespaceName(block.certificate().namespace())));
+        blocks.meter((block, count) -> budget.of(block.certificate().namespace()).addRecords(RECORD_BYTES * count));
     }
 
     /**

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds the enrolled identities and their keys, and revokes them. Thread-safe. */
 public final class Identities {
+    /** A key is charged apart from its identity, because the record of a revoked or replaced key is permanent. */
+    private static final long KEY_BYTES = 1_280;
+
     private final StoredRecords<EnrolledIdentity> records;
     private final StoredRecords<EnrolledKey> keys;
     private final JoinTokens tokens;
@@ -53,6 +56,7 @@ public final class Identities {
         this.budget = budget;
         this.clock = clock;
         keys = new StoredRecords<>(store, Kind.ENROLLED_KEY, EnrolledKey.class);
+        keys.meter((key, count) -> budget.of(key.namespace().name()).addRecords(KEY_BYTES * count));
         records = new StoredRecords<>(
                 store, Kind.ENROLLED_IDENTITY, EnrolledIdentity.class, (identity, before, after) -> {
                     index(identity, after != null);
@@ -69,13 +73,13 @@ public final class Identities {
     private void index(EnrolledIdentity identity, boolean exists) {
         Ref namespace = identity.namespace();
         if (exists ? names.put(namespace, identity.name()) : names.remove(namespace, identity.name())) {
-            budget.of(new NamespaceName(namespace.name())).addIdentities(exists ? 1 : -1);
+            budget.of(namespace.name()).addIdentities(exists ? 1 : -1);
         }
     }
 
     /** Returns whether the gateway's memory budget admits another identity. */
     public boolean hasRoom(Ref namespace) {
-        return budget.of(new NamespaceName(namespace.name())).hasRoomForIdentity();
+        return budget.of(namespace.name()).hasRoomForIdentity();
     }
 
     private static boolean accepts(@Nullable EnrolledIdentity identity, String key) {

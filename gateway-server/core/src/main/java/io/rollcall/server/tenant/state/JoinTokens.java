@@ -1,5 +1,9 @@
 package io.rollcall.server.tenant.state;
 
+import io.rollcall.server.access.limits.NamespaceBudget;
+import io.rollcall.server.access.limits.GatewayBudget;
+import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
+
 import com.google.common.collect.Lists;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
@@ -32,12 +36,14 @@ public final class JoinTokens {
     private static final int SECRET_BYTES = 32;
 
     private final StoredRecords<JoinTokenRecord> records;
+    private final GatewayBudget budget;
     private final SecureRandom random;
     private final Clock clock;
 
     /** @param onChange receives the namespace of each changed token, and must not block */
-    public JoinTokens(RecordStore store, Consumer<String> onChange, SecureRandom random, Clock clock)
+    public JoinTokens(RecordStore store, GatewayBudget budget, Consumer<String> onChange, SecureRandom random, Clock clock)
             throws IOException {
+        this.budget = budget;
         this.random = random;
         this.clock = clock;
         records = new StoredRecords<>(
@@ -45,6 +51,7 @@ public final class JoinTokens {
                 Kind.JOIN_TOKEN,
                 JoinTokenRecord.class,
                 (token, before, after) -> onChange.accept(token.namespace().name()));
+        records.meter((token, count) -> budget.of(token.namespace().name()).addRecords(RECORD_BYTES * count));
     }
 
     /** A new token with its secret, which is not stored. */
@@ -73,6 +80,9 @@ public final class JoinTokens {
     public Created create(Administrator by, Ref namespace, JoinTokenOptions options)
             throws IOException, ChangeRefusedException {
         makeSpace(namespace);
+        if (!budget.of(namespace.name()).hasRoomForRecord()) {
+            throw new ChangeRefusedException(NamespaceBudget.NO_ROOM);
+        }
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
         JoinToken.Secret secret = new JoinToken.Secret(

@@ -113,7 +113,7 @@ public final class ManagedNamespaces {
         }
         List<Change> unusedName = otherUses.requireUnused(name);
         records.requireRoom();
-        records.put(null, draft(by, name, settings, own), Map.of(), by.and(unusedName));
+        records.putIfRoom(null, draft(by, name, settings, own), Map.of(), by.and(unusedName));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.rollcall.server.tenant.state;
 
+import java.util.Set;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import com.google.common.collect.Sets;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.NamespaceDefinition.Managed;
@@ -52,6 +54,22 @@ public record NamespaceRecord(
 
     public NamespaceRecord with(ManagedNamespace changed) {
         return new NamespaceRecord(name, id, source, settings, changed, external);
+    }
+
+    /** Estimates the memory that this record needs beyond the previous one, in bytes. May be negative. */
+    public long growthSince(@Nullable NamespaceRecord previous) {
+        return estimatedBytes() - (previous == null ? 0 : previous.estimatedBytes());
+    }
+
+    /** Omits the settings and the managed CAs, whose size is fixed. */
+    long estimatedBytes() {
+        KubernetesRule rule = issued == null ? null : issued.settings().kubernetes();
+        return (external == null ? 0 : external.estimatedBytes())
+                + (rule == null ? 0 : NamespaceBudget.PARSED_FACTOR * rule.toString().length());
+    }
+
+    Set<String> chunks() {
+        return external == null ? Set.of() : external.chunks();
     }
 
     public NamespaceRecord retired() {

@@ -1,5 +1,11 @@
 package io.rollcall.server.tenant.state;
 
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+import io.rollcall.server.access.limits.NamespaceBudget;
+import org.slf4j.Logger;
+import static io.rollcall.server.tenant.state.StoredTrust.CHUNK_BYTES;
+
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -29,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * the record is unchanged, so no record can name a missing chunk. Thread-safe.
  */
 public final class Namespaces {
+    private static final Logger log = LoggerFactory.getLogger(Namespaces.class);
     static final int MAX_NAMESPACES = 1_000;
 
     /** An unused chunk is kept for this long after it was written, because its record may be about to follow. */
@@ -48,6 +55,10 @@ public final class Namespaces {
         this.chunks = new StoredRecords<>(store, Kind.TRUST_CHUNK, Chunk.class);
         this.budget = budget;
         this.clock = clock;
+        // Chunks are charged separately, because they precede and outlast their record.
+        chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
+        records.meter((record, count) -> budget.of(record.name())
+                .addRecords((record.estimatedBytes() - CHUNK_BYTES * record.chunks().size()) * count));
     }
 
     public Optional<NamespaceRecord> find(String name) {
@@ -76,6 +87,32 @@ public final class Namespaces {
     }
 
     /**
+     * Reserves the memory by which a record grows, and returns the release.
+     *
+     * @throws ChangeRefusedException if the budget has no room, which never happens to a record that does not grow
+     */
+    public Runnable reserve(@Nullable NamespaceRecord previous, NamespaceRecord next) throws ChangeRefusedException {
+        long growth = Math.max(0, next.growthSince(previous));
+        NamespaceBudget payer = budget.of(next.name());
+        if (!payer.tryAddRecords(growth)) {
+            throw new ChangeRefusedException(NamespaceBudget.NO_ROOM);
+        }
+        return () -> payer.addRecords(-growth);
+    }
+
+    /** Like {@link #put}, but first {@linkplain #reserve reserves} the memory. */
+    public void putIfRoom(
+            @Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> contents, List<Change> others)
+            throws IOException, ChangeRefusedException {
+        Runnable release = reserve(previous, next);
+        try {
+            put(previous, next, contents, others);
+        } finally {
+            release.run();
+        }
+    }
+
+    /**
      * Creates or replaces a record; see {@link StoredRecords#replace}.
      *
      * @param contents the chunks that {@link StoredTrust#of} has produced, or none if the trust is unchanged
@@ -95,6 +132,12 @@ public final class Namespaces {
             conditions.add(chunks.change(key, chunk, chunk));
         }
         write(next.source(), records, next.name(), previous, next, conditions);
+        try {
+            // Only growth needs room, so a series of replaced CRLs must not accumulate.
+            deleteIfUnused(previous == null ? Set.of() : previous.chunks());
+        } catch (IOException e) {
+            log.debug("Cannot delete the unused chunks of {}; will retry: {}", next.name(), e.getMessage());
+        }
     }
 
     /** A revocation by file must work on a full disk. {@link #maintain} stores it later, or a restart imports it again. */
@@ -140,12 +183,15 @@ public final class Namespaces {
         chunks.flush();
         records.flush();
         Instant limit = clock.instant().minus(UPLOAD_TIME);
-        for (Map.Entry<String, Chunk> old :
-                chunks.matching(chunk -> chunk.storedAt().isBefore(limit)).entrySet()) {
-            String name = old.getValue().namespace();
-            NamespaceRecord owner = find(name).orElse(null);
-            if (owner == null || owner.external() == null || !owner.external().uses(old.getKey())) {
-                chunks.replace(old.getKey(), old.getValue(), null, List.of(records.change(name, owner, owner)));
+        deleteIfUnused(chunks.matching(chunk -> chunk.storedAt().isBefore(limit)).keySet());
+    }
+
+    private void deleteIfUnused(Set<String> keys) throws IOException {
+        for (String key : keys) {
+            Chunk chunk = chunks.get(key).orElse(null);
+            NamespaceRecord owner = chunk == null ? null : find(chunk.namespace()).orElse(null);
+            if (chunk != null && (owner == null || !owner.chunks().contains(key))) {
+                chunks.replace(key, chunk, null, List.of(records.change(chunk.namespace(), owner, owner)));
             }
         }
     }

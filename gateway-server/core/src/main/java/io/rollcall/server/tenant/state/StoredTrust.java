@@ -1,5 +1,9 @@
 package io.rollcall.server.tenant.state;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+import static io.rollcall.server.access.limits.NamespaceBudget.PARSED_FACTOR;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.base.Splitter;
@@ -19,6 +23,12 @@ import java.util.regex.Pattern;
  */
 public record StoredTrust(Map<String, String> options, Map<String, Content> files) {
     private static final int PART_LENGTH = 128 << 10;
+
+    /** A chunk is cached both as a value and as JSON. */
+    static final long CHUNK_BYTES = 2L * PART_LENGTH;
+
+    /** The memory for each stored character of a CRL: the two cached copies, and the serial numbers. */
+    private static final long CRL_FACTOR = 3;
 
     /** A PEM file may hold a CA's key beside its certificate. That key must not reach the store or a backup. */
     private static final Pattern PRIVATE_KEY =
@@ -61,7 +71,18 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
                 : PRIVATE_KEY.matcher(file).replaceAll("");
     }
 
-    boolean uses(String chunk) {
-        return files.values().stream().anyMatch(file -> file.chunks().contains(chunk));
+    /** Estimates the memory of the stored and the parsed files, including their chunks. */
+    long estimatedBytes() {
+        long bytes = PARSED_FACTOR * options.toString().length();
+        for (Map.Entry<String, Content> file : files.entrySet()) {
+            Content content = file.getValue();
+            long length = content.start().length() + (long) PART_LENGTH * content.chunks().size();
+            bytes += length * (file.getKey().equals(ExternalTrust.CRL) ? CRL_FACTOR : PARSED_FACTOR);
+        }
+        return bytes;
+    }
+
+    Set<String> chunks() {
+        return files.values().stream().flatMap(file -> file.chunks().stream()).collect(Collectors.toSet());
     }
 }

@@ -1,5 +1,8 @@
 package io.rollcall.server.access.admission;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -48,8 +51,8 @@ class OpenCallsTest {
     void bufferedBytes_canReachTheQuota_andARefusedMessageHoldsNothing() {
         calls.reserveReply(1, QUOTAS);
         assertRefused(Refusal.RESPONSE_BUFFER_FULL, () -> calls.reserveReply(MAX_BUFFERED_BYTES, QUOTAS));
-        assertRefused(Refusal.REQUEST_BUFFER_FULL, () -> calls.reserveRequest(MAX_BUFFERED_BYTES, QUOTAS));
-        assertThatCode(() -> calls.reserveRequest(MAX_BUFFERED_BYTES - 1, QUOTAS))
+        assertRefused(Refusal.REQUEST_BUFFER_FULL, () -> calls.reserveRequest(MAX_BUFFERED_BYTES, 4, QUOTAS));
+        assertThatCode(() -> calls.reserveRequest(MAX_BUFFERED_BYTES - 1, 4, QUOTAS))
                 .doesNotThrowAnyException();
     }
 
@@ -60,12 +63,12 @@ class OpenCallsTest {
         limited.begin(100, QUOTAS);
         limited.addRetainedBytes(10, QUOTAS);
         limited.reserveReply(20, QUOTAS);
-        limited.reserveRequest(30, QUOTAS);
+        limited.reserveRequest(30, 4, QUOTAS);
 
         assertRefused(Refusal.TOO_MUCH_CALL_MEMORY, () -> limited.begin(MAX_CALL_BYTES, QUOTAS));
         assertRefused(Refusal.TOO_MUCH_CALL_MEMORY, () -> limited.addRetainedBytes(MAX_CALL_BYTES, QUOTAS));
         assertRefused(Refusal.RESPONSE_BUFFER_FULL, () -> limited.reserveReply(MAX_BUFFERED_BYTES, QUOTAS));
-        assertRefused(Refusal.REQUEST_BUFFER_FULL, () -> limited.reserveRequest(MAX_BUFFERED_BYTES, QUOTAS));
+        assertRefused(Refusal.REQUEST_BUFFER_FULL, () -> limited.reserveRequest(MAX_BUFFERED_BYTES, 4, QUOTAS));
         limited.begin(0, QUOTAS);
         assertRefused(Refusal.TOO_MANY_CALLS, () -> limited.begin(0, QUOTAS));
 
@@ -74,9 +77,9 @@ class OpenCallsTest {
         assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.begin(tooMuch, generous));
         assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.addRetainedBytes(tooMuch, generous));
         assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.reserveReply(tooMuch, generous));
-        assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.reserveRequest(tooMuch, generous));
+        assertRefused(Refusal.MEMORY_BUDGET_EXHAUSTED, () -> limited.reserveRequest(tooMuch, 4, generous));
 
-        limited.releaseRequest(30);
+        limited.releaseRequest(30, 4);
         limited.releaseReply(20);
         limited.addRetainedBytes(-10, QUOTAS);
         limited.end(100);
@@ -88,4 +91,21 @@ class OpenCallsTest {
         limited.begin(0, QUOTAS);
         assertThat(budget.memory().claimed()).isEqualTo(OpenCalls.CALL_BYTES);
     }
+
+
+@ParameterizedTest
+@CsvSource({"1, 16000, 64000", "100, 1, 25600"})
+void i4_aPartialRequest_isChargedAsDirectMemory(int fragments, int bytes, long charge) {
+    GatewayBudget budget = new GatewayBudget(1 << 30, 1);
+    InboundBuffering.RequestTracer request = new InboundBuffering.RequestTracer();
+    request.startCounting(new OpenCalls(budget.of("alpha")), Quotas.from(TestSettings.DEFAULTS), true, refusal -> {});
+
+    IntStream.range(0, fragments).forEach(fragment -> request.inboundWireSize(bytes));
+    assertThat(budget.memory().claimed()).isEqualTo(charge);
+    long size = (long) fragments * bytes;
+    request.inboundMessageRead(0, size, size);
+    assertThat(budget.memory().claimed()).isEqualTo(size * InboundBuffering.MEMORY_EXPANSION_FACTOR);
+    request.onDelivered();
+    assertThat(budget.memory().claimed()).isZero();
+}
 }

@@ -1,5 +1,12 @@
 package io.rollcall.server.access.limits;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import java.time.Clock;
+import io.rollcall.server.testing.TestTicker;
+import java.util.function.IntFunction;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.alarm.Alarm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,6 +67,10 @@ class GatewayBudgetTest {
         return taken;
     }
 
+    private void exhaustTheReserve() {
+        IntStream.range(0, 17).forEach(number -> borrowAll(budget.of("small-" + number)));
+    }
+
     private static void connect(NamespaceBudget namespace) {
         namespace.openConnection();
         assertThat(namespace.tryOpen(2 * STREAM_BYTES)).isTrue();
@@ -69,6 +80,7 @@ class GatewayBudgetTest {
     void i4_aThousandNamespaces_eachAdmitFiveNodes_afterAnotherHasBorrowedEverything() {
         IntStream.range(1, 1_000).forEach(number -> serve("tenant-" + number, 0));
         assertThat(borrowAll(serve("greedy", 0))).isBetween(32L << 20, 100L << 20);
+        exhaustTheReserve();
 
         for (int number = 1; number < 1_000; number++) {
             NamespaceName name = new NamespaceName("tenant-" + number);
@@ -108,11 +120,11 @@ class GatewayBudgetTest {
         budget = new GatewayBudget(HEAP, 64);
         NamespaceBudget quiet = serve("quiet", 0);
         NamespaceBudget greedy = serve("greedy", 0);
-        IntStream.range(0, 54).forEach(connection -> greedy.openConnection());
+        IntStream.range(0, 43).forEach(connection -> greedy.openConnection());
 
         assertThatThrownBy(greedy::openConnection).hasMessageContaining("max-connections");
         IntStream.range(0, 8).forEach(connection -> quiet.openConnection());
-        assertThat(budget.findShortage(1)).get().asString().contains("max-connections");
+        assertThat(budget.findShortage(2)).get().asString().contains("max-connections");
     }
 
     @Test
@@ -151,7 +163,51 @@ class GatewayBudgetTest {
         borrowAll(serve("greedy", 0));
 
         IntStream.range(0, 5).forEach(node -> connect(tenant));
-        assertThat(tenant.tryOpen(GatewayBudget.REPLY_FACTOR * state.detailBytes()))
+        assertThat(tenant.tryOpen(GatewayBudget.DIRECT_FACTOR * state.detailBytes()))
                 .isTrue();
     }
+
+
+@ParameterizedTest
+@CsvSource({"0, 20", "0, 80", "0, 120", "980, 20"})
+void i4_aSmallTenant_restarts_whileFifteenOthersTakeWhateverItReleases(int idleNamespaces, int nodes) {
+    IntStream.range(0, idleNamespaces).forEach(number -> serve("idle-" + number, 0));
+    List<NamespaceBudget> greedy = IntStream.range(0, 15).mapToObj(number -> serve("greedy-" + number, 0)).toList();
+    NamespaceBudget small = serve("small", nodes);
+    small.addIdentities(nodes);
+    small.addRecords(16 << 20); // A large CRL does not make its nodes a large tenant.
+
+    for (int running = 0; running < nodes; running++) {
+        budget.committed(new NamespaceName("small"), stateWith(running), List.of());
+        greedy.forEach(GatewayBudgetTest::borrowAll);
+        connect(small);
+        small.reserveRegistration(DETAILS, Optional.empty()).run();
+    }
+
+    assertThat(budget.memory().claimed()).isLessThan(budget.memory().capacity());
+}
+
+@Test
+void theAlarm_namesTheLargestTenant_andLastsWhileTheBudgetIsExhausted() {
+    Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    TestTicker ticker = new TestTicker();
+    List<Runnable> checks = budget.alarmChecks(alarms, ticker);
+    IntFunction<List<Alarm>> afterSeconds = seconds -> {
+        ticker.advance(Duration.ofSeconds(seconds));
+        checks.forEach(Runnable::run);
+        return alarms.all();
+    };
+    NamespaceBudget quiet = serve("quiet", 5);
+    assertThat(afterSeconds.apply(1)).isEmpty();
+
+    long borrowed = borrowAll(serve("greedy", 0));
+    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("MEMORY_BUDGET", "greedy holds", "-Xmx");
+    budget.of("greedy").release(borrowed);
+    assertThat(afterSeconds.apply(59)).hasSize(1);
+    assertThat(afterSeconds.apply(1)).isEmpty();
+
+    quiet.addRecords(HEAP);
+    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("quiet holds");
+    IntStream.range(0, 5).forEach(node -> connect(quiet));
+}
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.access.token;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,6 +27,7 @@ class RemoteJwksTest {
     private final TestTicker ticker = new TestTicker();
     private final FlakyServer server = new FlakyServer();
     private final List<String> events = new CopyOnWriteArrayList<>();
+    private final GatewayBudget budget = new GatewayBudget(2 << 20, 1);
     private final RemoteJwks keys;
     private volatile boolean hasThreads = true;
 
@@ -51,7 +53,7 @@ class RemoteJwksTest {
                         events.add("failed: " + message);
                     }
                 });
-        keys.activate();
+        keys.activate(budget.of("alpha"));
     }
 
     private void fetch(Runnable task) {
@@ -271,4 +273,23 @@ class RemoteJwksTest {
         assertThat(server.requestCount).isEqualTo(1);
         assertThat(events).isEmpty();
     }
+
+
+@Test
+void i4_fetchedKeys_areCharged_andOnlyTheirGrowthIsRefused() throws Exception {
+    server.content += " ".repeat(100_000);
+    keys.start();
+    awaitIdle();
+    assertThat(keys.probe()).isEmpty();
+    assertThat(budget.memory().claimed()).isGreaterThan(budget.memory().capacity());
+    TokenKeys first = keys.keys().keys();
+
+    server.content += " ";
+    assertThat(keys.probe()).isPresent();
+    assertThat(events).last().asString().contains("failed", "memory budget");
+    assertThat(keys.keys().keys()).isSameAs(first);
+
+    keys.stop();
+    assertThat(budget.memory().claimed()).isZero();
+}
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.access.trust;
 
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
@@ -35,7 +36,7 @@ public final class TestTrustPolicies {
 
     static TrustPolicyLoader loader(TrustPolicies policies, Clock clock, ScheduledExecutorService background) {
         return new TrustPolicyLoader(
-                policies,
+                policies, TestQuotas.unlimitedBudget(),
                 clock,
                 new Alarms(clock, alarmNamespace -> {}),
                 new NoopIdentityListener(),

@@ -1,5 +1,7 @@
 package io.rollcall.server.tenant.enroll;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.TestQuotas;
 import static io.rollcall.server.tenant.enroll.SignedRequests.NOW;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,7 +64,7 @@ class IdentityLimitTest {
     private final GatewayBudget budget = new GatewayBudget(32 << 20, 1);
     private final Clock clock = Clock.systemUTC();
     private final RecordStore store = new MemoryStore();
-    private final JoinTokens tokens = new JoinTokens(store, name -> {}, new SecureRandom(), clock);
+    private final JoinTokens tokens = new JoinTokens(store, budget, name -> {}, new SecureRandom(), clock);
     private final Identities identities = new Identities(store, tokens, budget, name -> {}, name -> {}, clock);
     private final Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));
     private final EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, () -> 0);
@@ -115,10 +117,27 @@ class IdentityLimitTest {
     @Test
     void i4_anEnrollment_isRefused_whileTheMemoryBudgetIsExhausted() throws Exception {
         NamespaceBudget greedy = budget.of(new NamespaceName("greedy"));
-        greedy.tryOpen(7 << 20);
+        assertThat(greedy.tryOpen(5 << 20)).isTrue();
         assertThatThrownBy(() -> enroll(1_000)).hasMessageContaining("its share of the gateway's memory");
 
-        greedy.release(7 << 20);
+        greedy.release(5 << 20);
         collector.makeSpace(ALPHA);
     }
+
+
+@Test
+void i4_joinTokens_areCharged_butRevocationsNeedNoRoom() throws Exception {
+    Administrator admin = new Administrator("admin", List.of());
+    enroll(1);
+    budget.of("greedy").addRecords(32 << 20);
+    for (int included = 0; included < 12; included++) {
+        tokens.create(admin, ALPHA.ref(), JoinTokenOptions.DEFAULT);
+    }
+
+    assertThatThrownBy(() -> tokens.create(admin, ALPHA.ref(), JoinTokenOptions.DEFAULT)).hasMessageContaining("memory budget");
+    long claimed = budget.memory().claimed();
+    tokens.revoke(admin, ALPHA.ref(), tokens.all(ALPHA.ref()).get(0).id(), "leaked");
+    identities.revoke(admin, identities.find(ALPHA.ref(), IdentityName.node(1)).orElseThrow(), "stolen");
+    assertThat(budget.memory().claimed()).isEqualTo(claimed);
+}
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.kubernetes;
 
+import io.rollcall.server.base.config.TestQuotas;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -68,7 +69,7 @@ class KubernetesKeysTest {
     }
 
     private KubernetesKeys keys(Map<String, String> environment) {
-        return new KubernetesKeys(new LocalCluster(environment, mount), alarms, scheduler, fetches::add, nanos::get);
+        return new KubernetesKeys(new LocalCluster(environment, mount), TestQuotas.unlimitedBudget(), alarms, scheduler, fetches::add, nanos::get);
     }
 
     private static KubernetesRule rule(String issuer, String jwks, String jwksCa) {

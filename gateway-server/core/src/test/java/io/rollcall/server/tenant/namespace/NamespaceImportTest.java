@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.namespace;
 
+import io.rollcall.server.base.config.TestQuotas;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -116,7 +117,7 @@ class NamespaceImportTest {
         ConfigSource source = new ConfigSource(yaml, overrides);
         ReloadReports reports = new ReloadReports(alarms, reloadListener);
         TrustPolicyLoader loader =
-                new TrustPolicyLoader(policies, clock, alarms, new NoopIdentityListener(), background, background);
+                new TrustPolicyLoader(policies, TestQuotas.unlimitedBudget(), clock, alarms, new NoopIdentityListener(), background, background);
         namespaces = new TestNamespaces(store, source.read(), loader, alarms, clock);
         NamespaceImport imports = new NamespaceImport(source.read(), namespaces.editor, loader, reports);
         namespaces.served.update();

@@ -44,10 +44,10 @@ public final class TestNamespaces implements Reloadable {
         config = initial;
         SecureRandom random = new SecureRandom();
         try {
-            records = new Namespaces(store, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock);
-            JoinTokens tokens = new JoinTokens(store, name -> {}, random, clock);
+            records = new Namespaces(store, (record, before, after) -> {}, quotas.budget(), clock);
+            JoinTokens tokens = new JoinTokens(store, quotas.budget(), name -> {}, random, clock);
             Identities identities =
-                    new Identities(store, tokens, TestQuotas.unlimitedBudget(), name -> {}, name -> {}, clock);
+                    new Identities(store, tokens, quotas.budget(), name -> {}, name -> {}, clock);
             ManagedNamespaces managed = new ManagedNamespaces(records, Optional.empty(), () -> "", random, clock);
             state = new EnrollmentState(
                     managed, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
@@ -60,7 +60,7 @@ public final class TestNamespaces implements Reloadable {
 
     public void importFiles(NamespaceConfig namespace) {
         try {
-            editor.importSection(new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE));
+            editor.importSection(new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE), false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

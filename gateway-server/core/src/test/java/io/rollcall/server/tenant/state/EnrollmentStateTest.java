@@ -43,7 +43,7 @@ class EnrollmentStateTest {
         store = SqliteRecordStore.open(dir);
         SecureRandom random = new SecureRandom();
         MasterKey key = MasterKey.load(Files.writeString(dir.resolve("master.key"), MasterKey.generate(random)));
-        JoinTokens tokens = new JoinTokens(store, name -> {}, random, clock);
+        JoinTokens tokens = new JoinTokens(store, TestQuotas.unlimitedBudget(), name -> {}, random, clock);
         Identities identities =
                 new Identities(store, tokens, TestQuotas.unlimitedBudget(), name -> {}, name -> {}, clock);
         state = new EnrollmentState(

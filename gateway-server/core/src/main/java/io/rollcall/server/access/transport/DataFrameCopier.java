@@ -1,0 +1,37 @@
+package io.rollcall.server.access.transport;
+
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.Optional;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2FrameListener;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+
+/**
+ * Gives each DATA frame a buffer of its own size. Netty passes a slice of everything that it has decrypted at once, so
+ * one byte of an incomplete request would retain many kilobytes of direct memory that no budget counts (I4).
+ */
+final class DataFrameCopier extends Http2FrameListenerDecorator {
+    private DataFrameCopier(Http2FrameListener grpc) {
+        super(grpc);
+    }
+
+    /** Must run on the socket's event loop, after gRPC has set up HTTP/2. */
+    static void install(Channel socket) {
+        Optional.ofNullable(socket.pipeline().get(Http2ConnectionHandler.class))
+                .map(Http2ConnectionHandler::decoder)
+                .ifPresent(decoder -> decoder.frameListener(new DataFrameCopier(decoder.frameListener())));
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean isLast) throws Http2Exception {
+        ByteBuf copy = data.copy();
+        try {
+            return super.onDataRead(context, stream, copy, padding, isLast);
+        } finally {
+            copy.release();
+        }
+    }
+}
