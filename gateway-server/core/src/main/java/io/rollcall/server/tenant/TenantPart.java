@@ -47,7 +47,7 @@ NamespaceQuotas quotas = new NamespaceQuotas(Map.of(), budget);
         });
 
         SharedExecutors threads = base.threads();
-budget.alarmChecks(base.alarms(), base.ticker()).forEach(check -> threads.repeat(check, Duration.ofSeconds(1)));
+threads.repeat(() -> budget.checkAlarms(base.alarms()), Duration.ofSeconds(1));
         TrustPolicyLoader loader = new TrustPolicyLoader(
                 policies, budget, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
         Enrollment enrollment = new Enrollment(base, records, freshness, loader, quotas, audit, reports);

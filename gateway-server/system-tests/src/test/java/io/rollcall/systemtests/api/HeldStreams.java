@@ -32,6 +32,8 @@ final class HeldStreams implements AutoCloseable {
     private static final int WINDOW_BYTES = 65_535;
     private static final int NO_WINDOW = 0;
     private static final int PREFIX_BYTES = 5;
+private static final int FRAME_HEADER_BYTES = 9;
+private static final int UNKNOWN_FRAME = 0x7f;
 
     private final RunningGateway gateway;
     private final DevCredentials credentials;
@@ -128,8 +130,11 @@ final class HeldStreams implements AutoCloseable {
         byte[] headers = RawHttp2.call("GatewayService/RegisterNode", Map.ofEntries(bearer(credentials)));
         connection.wire.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, headers)
             .frame(RawHttp2.DATA, 0, stream, ByteBuffer.allocate(PREFIX_BYTES).putInt(1, 65_000).array());
+        ByteBuffer record = ByteBuffer.allocate(16_000 + 2 * FRAME_HEADER_BYTES);
+record.putInt(partBytes << 8 | RawHttp2.DATA).put((byte) 0).putInt(stream);
+record.putInt(FRAME_HEADER_BYTES + partBytes, (16_000 - partBytes) << 8 | UNKNOWN_FRAME);
         for (int part = 0; part < parts; part++) {
-            connection.wire.frame(RawHttp2.DATA, 0, stream, new byte[partBytes]).frame(0x7f, 0, 0, new byte[16_000 - partBytes]).flush();
+            connection.wire.raw(record.array());
         }
         drain(connection);
     }

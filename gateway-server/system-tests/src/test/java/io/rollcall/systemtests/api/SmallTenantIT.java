@@ -75,13 +75,13 @@ private Executable unreadReplies(GatewayProcess gateway) throws Exception {
     MemoryBudgetIT.fillStateAndHistory(gateway, "greedy-1");
     List<HeldStreams> tenants = List.of(greedy(gateway, 0), greedy(gateway, 1));
     return () -> {
-        for (Kind kind : List.of(Kind.WATCH_UNREAD, Kind.HEARTBEAT_UNREAD)) { // Small replies fill the remainder.
+        for (String method : List.of("GetNodes", "GetLeader")) { // Small replies fill the remainder.
             for (int number = 0; number < tenants.size(); number++) {
                 HeldStreams streams = tenants.get(number);
                 Map<String, String> token = Map.ofEntries(HeldStreams.bearer(MemoryBudgetIT.greedy(gateway, number)));
                 streams.closeReasons().clear();
                 while (streams.closeReasons().isEmpty()) {
-                    streams.open(kind.streamSpec(token), 1);
+                    streams.open(HeldStreams.StreamSpec.halfClosed("GatewayService/" + method, token, new byte[0]), 1);
                 }
                 streams.dropIdleConnection();
             }

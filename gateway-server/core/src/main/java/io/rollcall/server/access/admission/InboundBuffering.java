@@ -94,7 +94,7 @@ private int reservedFactor;
         public void inboundWireSize(long bytes) {
             receivedBytes += Math.max(bytes, MIN_FRAGMENT_BYTES);
             if (receivedBytes > SMALL_BYTES) {
-                reserve(receivedBytes, GatewayBudget.DIRECT_FACTOR);
+                reserve(receivedBytes, 2 * GatewayBudget.DIRECT_FACTOR); // The pool wastes up to a third on odd sizes.
             }
         }
 

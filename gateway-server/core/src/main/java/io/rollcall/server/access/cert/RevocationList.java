@@ -1,8 +1,10 @@
 package io.rollcall.server.access.cert;
 
+import java.util.Arrays;
+import java.util.SortedSet;
 import com.google.common.collect.Maps;
 import io.rollcall.server.base.system.InputFile;
-import java.math.BigInteger;
+import com.google.common.collect.ImmutableSortedSet;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
@@ -43,8 +45,8 @@ public record RevocationList(
         String source,
         List<CrlVersion> crls,
         List<X500Principal> unverified,
-        Map<X500Principal, SerialNumbers> serials,
-        Map<X500Principal, SerialNumbers> namesakeSerials,
+        Map<X500Principal, SortedSet<byte[]>> serials,
+        Map<X500Principal, SortedSet<byte[]>> namesakeSerials,
         Optional<Lifetime> lifetime) {
     static final RevocationList NONE =
             new RevocationList("", List.of(), List.of(), Map.of(), Map.of(), Optional.empty());
@@ -52,6 +54,11 @@ public record RevocationList(
     private static final int MAX_CRLS = TrustBundle.MAX_CAS;
     private static final int MAX_ISSUER_BYTES = 2048; // A parsed name is far larger than the budget assumes for a CRL.
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
+
+    /** A sorted array of encodings needs a quarter of the memory of a {@code HashSet<BigInteger>}. */
+    private static final Comparator<byte[]> SERIAL_ORDER = Arrays::compare;
+
+private static final SortedSet<byte[]> NO_SERIALS = ImmutableSortedSet.copyOf(SERIAL_ORDER, List.of());
 
     public RevocationList {
         crls = List.copyOf(crls);
@@ -77,8 +84,8 @@ public record RevocationList(
         }
         List<CrlVersion> crls = new ArrayList<>();
         List<X500Principal> unverified = new ArrayList<>();
-        Map<X500Principal, List<BigInteger>> serials = new HashMap<>();
-        Map<X500Principal, List<BigInteger>> namesakeSerials = new HashMap<>();
+        Map<X500Principal, List<byte[]>> serials = new HashMap<>();
+        Map<X500Principal, List<byte[]>> namesakeSerials = new HashMap<>();
         Stream.Builder<Lifetime> lifetimes = Stream.builder();
         for (X509CRL crl : all) {
             X500Principal issuer = crl.getIssuerX500Principal();
@@ -97,16 +104,16 @@ public record RevocationList(
             }
             boolean isNamesake = signer.isEmpty()
                     && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty();
-            List<BigInteger> issuerSerials =
+            List<byte[]> issuerSerials =
                     (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new ArrayList<>());
-            entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
+            entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber().toByteArray()));
         }
         return new RevocationList(
                 source,
                 crls,
                 unverified,
-Maps.transformValues(serials, SerialNumbers::of),
-Maps.transformValues(namesakeSerials, SerialNumbers::of),
+Maps.transformValues(serials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
+Maps.transformValues(namesakeSerials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
                 lifetimes.build().min(Comparator.comparing(Lifetime::end)));
     }
 
@@ -197,7 +204,7 @@ Maps.transformValues(namesakeSerials, SerialNumbers::of),
     }
 
     private void requireDispensable(CrlVersion crl, TrustBundle bundle, String replacement) {
-        if (!serials.getOrDefault(crl.issuer(), SerialNumbers.NONE).equals(SerialNumbers.NONE) && crl.isSignerIn(bundle)) {
+        if (!serials.getOrDefault(crl.issuer(), NO_SERIALS).isEmpty() && crl.isSignerIn(bundle)) {
             throw new IllegalArgumentException(replacement + " lacks the CRL of '" + crl.issuer()
                     + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
         }
@@ -237,8 +244,8 @@ Maps.transformValues(namesakeSerials, SerialNumbers::of),
         return Optional.empty();
     }
 
-    private static boolean isListed(Map<X500Principal, SerialNumbers> byIssuer, X509Certificate certificate) {
-        return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), SerialNumbers.NONE)
-                .contains(certificate.getSerialNumber());
+    private static boolean isListed(Map<X500Principal, SortedSet<byte[]>> byIssuer, X509Certificate certificate) {
+        return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), NO_SERIALS)
+                .contains(certificate.getSerialNumber().toByteArray());
     }
 }

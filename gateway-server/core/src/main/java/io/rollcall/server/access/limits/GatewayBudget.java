@@ -1,5 +1,7 @@
 package io.rollcall.server.access.limits;
 
+import java.util.Comparator;
+import io.rollcall.server.base.alarm.Alarm.Subject;
 import com.github.benmanes.caffeine.cache.Ticker;
 import java.util.function.ToLongFunction;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
@@ -19,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * this budget limits their sum (I4). Thread-safe.
  */
 public final class GatewayBudget implements RegistryListener {
-    /** Direct memory is scarcer than heap, so each byte of an unread reply or a partial request counts as this many. */
+    /** Direct memory is scarcer than heap, so each byte of an unread reply counts as this many. */
     public static final int DIRECT_FACTOR = 4;
 
     /** The heap for the program itself, the console's caches, the token caches, the audit queue and watch histories. */
@@ -54,19 +56,26 @@ public final class GatewayBudget implements RegistryListener {
         return of(new NamespaceName(namespace));
     }
 
-    /** Returns the checks that raise and clear the alarms about this budget. Run each once a second. */
-    public List<Runnable> alarmChecks(Alarms alarms, Ticker ticker) {
-        return List.of(
-                new BudgetAlarm(AlarmType.MEMORY_BUDGET, memory, () -> largest(NamespaceBudget::claimedBytes), alarms, ticker),
-                new BudgetAlarm(AlarmType.CONNECTION_BUDGET, connections, () -> largest(NamespaceBudget::claimedConnections), alarms, ticker));
+    /** Raises or clears the alarms about this budget. Call this once a second. */
+    public void checkAlarms(Alarms alarms) {
+        check(alarms, Subject.of(AlarmType.MEMORY_BUDGET), memory, "memory", "the memory limit or -Xmx");
+        check(alarms, Subject.of(AlarmType.CONNECTION_BUDGET), connections, "connection", "max-connections");
     }
 
-    private String largest(ToLongFunction<NamespaceBudget> claim) {
-        return namespaces.entrySet().stream()
-                .map(entry -> Map.entry(entry.getKey().value(), claim.applyAsLong(entry.getValue())))
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .orElse("no namespace");
+    private void check(Alarms alarms, Subject alarm, SharedCapacity capacity, String resource, String limit) {
+        if (!capacity.pollExhausted()) {
+            alarms.clear(alarm);
+        } else if (!alarms.isActive(alarm)) {
+            String largest = namespaces.keySet().stream()
+                    .max(Comparator.comparingLong(name -> of(name).claimOn(capacity)))
+                    .map(name -> ", and " + name + " held the most when that began")
+                    .orElse("");
+            alarms.raise(
+                    alarm,
+                    "the " + resource + " budget is exhausted" + largest,
+                    "large namespaces cannot grow, and small ones borrow from a limited reserve",
+                    "raise " + limit + ", or lower the quotas of the largest namespaces");
+        }
     }
 
     /** Returns the memory, in bytes. */

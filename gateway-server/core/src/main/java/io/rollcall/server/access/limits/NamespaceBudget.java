@@ -66,12 +66,8 @@ public final class NamespaceBudget {
         addRecords(-INCLUDED_RECORD_BYTES);
     }
 
-    long claimedBytes() {
-        return memory.claimed() + records.claimed();
-    }
-
-    long claimedConnections() {
-        return connections.claimed();
+    long claimOn(SharedCapacity capacity) {
+        return memory.claimOn(capacity) + records.claimOn(capacity) + connections.claimOn(capacity);
     }
 
     /** Charges records that are already stored, and therefore cannot be refused, or releases a negative amount. */

@@ -21,9 +21,11 @@ public final class SharedCapacity {
     /** An account is small while its loan is at most one part in this many, so the last quarter suffices for 16. */
     private static final int SMALL_PART = 64;
 
+private static final int QUIET_POLLS = 60; // This outlasts the retry delay of refused clients.
+
     private final long capacity;
     private final AtomicLong shares = new AtomicLong();
-    private final AtomicBoolean hasRefused = new AtomicBoolean();
+    private final AtomicLong pollsUntilQuiet = new AtomicLong();
     private final AtomicLong claimed = new AtomicLong();
 
     SharedCapacity(long capacity) {
@@ -39,9 +41,9 @@ public final class SharedCapacity {
         return claimed.get();
     }
 
-    /** Returns whether large accounts cannot borrow, or an account has been refused since the previous call. */
+    /** Returns whether large accounts cannot borrow, or an account was refused within the last polls. */
     boolean pollExhausted() {
-        return hasRefused.getAndSet(false) || claimed() > limitFor(capacity);
+        return pollsUntilQuiet.getAndDecrement() > 0 || claimed() > limitFor(capacity);
     }
 
     /** Returns the sum of the claims up to which an account with this loan may borrow. */
@@ -63,17 +65,17 @@ public final class SharedCapacity {
         private long open;
 
         synchronized void setShare(long amount) {
-            long before = claimed();
+            long before = claim(0, 0, 0);
             shares.addAndGet(amount - share);
             share = amount;
-            claimed.addAndGet(claimed() - before);
+            claimed.addAndGet(claim(0, 0, 0) - before);
         }
 
         /** Returns false, and changes nothing, if the account would have to borrow more than is left. */
         synchronized boolean tryAdd(long moreStored, long morePrepaid, long moreOpen) {
-            long growth = claim(moreStored, morePrepaid, moreOpen) - claimed();
-            if (growth > 0 && !tryBorrow(growth, claimed() + growth - share)) {
-                hasRefused.set(true);
+            long growth = claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0);
+            if (growth > 0 && !tryBorrow(growth, claim(0, 0, 0) + growth - share)) {
+                pollsUntilQuiet.set(QUIET_POLLS);
                 return false;
             }
             apply(moreStored, morePrepaid, moreOpen, Math.min(growth, 0));
@@ -86,7 +88,7 @@ public final class SharedCapacity {
 
         /** Adds amounts that cannot be refused, or releases negative ones. */
         synchronized void add(long moreStored, long morePrepaid, long moreOpen) {
-            apply(moreStored, morePrepaid, moreOpen, claim(moreStored, morePrepaid, moreOpen) - claimed());
+            apply(moreStored, morePrepaid, moreOpen, claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0));
         }
 
         private void apply(long moreStored, long morePrepaid, long moreOpen, long growth) {
@@ -98,8 +100,8 @@ public final class SharedCapacity {
             }
         }
 
-        synchronized long claimed() {
-            return claim(0, 0, 0);
+        synchronized long claimOn(SharedCapacity resource) {
+return resource == SharedCapacity.this ? claim(0, 0, 0) : 0;
         }
 
         private long claim(long moreStored, long morePrepaid, long moreOpen) {

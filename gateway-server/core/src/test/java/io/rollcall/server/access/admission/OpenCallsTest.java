@@ -94,7 +94,7 @@ class OpenCallsTest {
 
 
 @ParameterizedTest
-@CsvSource({"1, 16000, 64000", "100, 1, 25600"})
+@CsvSource({"1, 16000, 128000", "100, 1, 51200"})
 void i4_aPartialRequest_isChargedAsDirectMemory(int fragments, int bytes, long charge) {
     GatewayBudget budget = new GatewayBudget(1 << 30, 1);
     InboundBuffering.RequestTracer request = new InboundBuffering.RequestTracer();

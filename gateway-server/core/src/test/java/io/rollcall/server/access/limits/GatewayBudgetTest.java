@@ -190,24 +190,22 @@ void i4_aSmallTenant_restarts_whileFifteenOthersTakeWhateverItReleases(int idleN
 @Test
 void theAlarm_namesTheLargestTenant_andLastsWhileTheBudgetIsExhausted() {
     Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
-    TestTicker ticker = new TestTicker();
-    List<Runnable> checks = budget.alarmChecks(alarms, ticker);
+    
     IntFunction<List<Alarm>> afterSeconds = seconds -> {
-        ticker.advance(Duration.ofSeconds(seconds));
-        checks.forEach(Runnable::run);
+        IntStream.range(0, seconds).forEach(second -> budget.checkAlarms(alarms));
         return alarms.all();
     };
     NamespaceBudget quiet = serve("quiet", 5);
     assertThat(afterSeconds.apply(1)).isEmpty();
 
     long borrowed = borrowAll(serve("greedy", 0));
-    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("MEMORY_BUDGET", "greedy holds", "-Xmx");
+    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("MEMORY_BUDGET", "greedy held", "-Xmx");
     budget.of("greedy").release(borrowed);
     assertThat(afterSeconds.apply(59)).hasSize(1);
     assertThat(afterSeconds.apply(1)).isEmpty();
 
     quiet.addRecords(HEAP);
-    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("quiet holds");
+    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("quiet held");
     IntStream.range(0, 5).forEach(node -> connect(quiet));
 }
 }
