@@ -1,6 +1,5 @@
 package io.rollcall.server.tenant;
 
-import java.time.Duration;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -20,6 +19,7 @@ import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.namespace.NamespaceImport;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 
 /** The tenants' stored records, and the trust policies and quotas that follow from them. */
@@ -36,8 +36,9 @@ public record TenantPart(
             BasePart base, RecordStore store, Audit audit, Freshness freshness, ReloadReports reports)
             throws IOException {
         DamagedRecords records = new DamagedRecords(store);
-        GatewayBudget budget = new GatewayBudget(Runtime.getRuntime().maxMemory(), base.config().get(Setting.MAX_CONNECTIONS));
-NamespaceQuotas quotas = new NamespaceQuotas(Map.of(), budget);
+        GatewayBudget budget = new GatewayBudget(
+                Runtime.getRuntime().maxMemory(), base.config().get(Setting.MAX_CONNECTIONS));
+        NamespaceQuotas quotas = new NamespaceQuotas(Map.of(), budget);
 
         CertificateBlocklist blocklist = new CertificateBlocklist(records, budget);
         TrustPolicies policies = new TrustPolicies(blocklist::contains);
@@ -47,7 +48,7 @@ NamespaceQuotas quotas = new NamespaceQuotas(Map.of(), budget);
         });
 
         SharedExecutors threads = base.threads();
-threads.repeat(() -> budget.checkAlarms(base.alarms()), Duration.ofSeconds(1));
+        threads.repeat(() -> budget.checkAlarms(base.alarms()), Duration.ofSeconds(1));
         TrustPolicyLoader loader = new TrustPolicyLoader(
                 policies, budget, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
         Enrollment enrollment = new Enrollment(base, records, freshness, loader, quotas, audit, reports);

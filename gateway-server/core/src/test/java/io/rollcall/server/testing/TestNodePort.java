@@ -93,7 +93,13 @@ public final class TestNodePort implements AutoCloseable {
         this.certs = certs;
         config = ConfigReader.read(certs.configuration(), options);
         loader = new TrustPolicyLoader(
-                policies, TestQuotas.unlimitedBudget(), clock, new Alarms(clock, subject -> {}), listener, background, background);
+                policies,
+                TestQuotas.unlimitedBudget(),
+                clock,
+                new Alarms(clock, subject -> {}),
+                listener,
+                background,
+                background);
         config.namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(

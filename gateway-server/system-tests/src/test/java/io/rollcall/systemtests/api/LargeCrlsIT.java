@@ -1,5 +1,13 @@
 package io.rollcall.systemtests.api;
 
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.asn1.x509.Time;
+import org.bouncycastle.asn1.x509.V2TBSCertListGenerator;
+import org.bouncycastle.asn1.x509.TBSCertList;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERSequence;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,13 +73,20 @@ Files.writeString(certs.dir().resolve(name + "/namespace.yaml"), "namespaces: {"
 /** Revokes the nodes up to {@code lastRevoked}. Short serial numbers in DER need the most memory for each byte. */
 private void writeCrl(String name, int lastRevoked, int otherEntries) throws Exception {
     Credential ca = certs.namespace(name).issuer().credential();
-    Date now = Date.from(Instant.now());
-    X509v2CRLBuilder crl = new X509v2CRLBuilder(X500Name.getInstance(ca.certificate().getSubjectX500Principal().getEncoded()), now);
-    for (int id = 1; id <= lastRevoked; id++) {
-        crl.addCRLEntry(certs.namespace(name).node(id).credential().certificate().getSerialNumber(), now, 0);
-    }
-    IntStream.range(0, otherEntries).forEach(serial -> crl.addCRLEntry(BigInteger.valueOf(serial), now, 0));
-    byte[] der = crl.build(new JcaContentSignerBuilder("SHA256withECDSA").build(ca.key())).getEncoded();
+ContentSigner signer = new JcaContentSignerBuilder("SHA256withECDSA").build(ca.key());
+Time now = new Time(Date.from(Instant.now()));
+V2TBSCertListGenerator crl = new V2TBSCertListGenerator(); // X509v2CRLBuilder would format the date for each entry.
+crl.setIssuer(X500Name.getInstance(ca.certificate().getSubjectX500Principal().getEncoded()));
+crl.setThisUpdate(now);
+crl.setSignature(signer.getAlgorithmIdentifier());
+for (int id = 1; id <= lastRevoked; id++) {
+    crl.addCRLEntry(new ASN1Integer(certs.namespace(name).node(id).credential().certificate().getSerialNumber()), now, 0);
+}
+IntStream.range(0, otherEntries).forEach(serial -> crl.addCRLEntry(new ASN1Integer(serial), now, 0));
+TBSCertList content = crl.generateTBSCertList();
+signer.getOutputStream().write(content.getEncoded());
+ASN1Encodable[] parts = {content, signer.getAlgorithmIdentifier(), new DERBitString(signer.getSignature())};
+byte[] der = new DERSequence(parts).getEncoded();
     Files.move(Files.write(dir.resolve("crl"), der), certs.dir().resolve(name + "/crl"), StandardCopyOption.ATOMIC_MOVE);
 }
 

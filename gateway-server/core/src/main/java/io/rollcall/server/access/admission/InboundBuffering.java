@@ -1,10 +1,10 @@
 package io.rollcall.server.access.admission;
 
-import io.rollcall.server.access.limits.GatewayBudget;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.RefusedException;
 import java.util.function.Consumer;
@@ -64,7 +64,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
     static final class RequestTracer extends ServerStreamTracer {
         private long receivedBytes;
         private long reservedBytes;
-private int reservedFactor;
+        private int reservedFactor;
         private @Nullable OpenCalls calls;
         private @Nullable Quotas limits;
         private @Nullable Consumer<RefusedException> refuse;
@@ -130,7 +130,7 @@ private int reservedFactor;
             reservedBytes = 0;
             try {
                 calls.reserveRequest(bytes, budgetFactor, limits);
-reservedFactor = budgetFactor;
+                reservedFactor = budgetFactor;
                 reservedBytes = bytes;
             } catch (RefusedException e) {
                 refuse.accept(e);

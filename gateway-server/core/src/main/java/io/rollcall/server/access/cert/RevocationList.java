@@ -1,23 +1,22 @@
 package io.rollcall.server.access.cert;
 
-import java.util.Arrays;
-import java.util.SortedSet;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import io.rollcall.server.base.system.InputFile;
-import com.google.common.collect.ImmutableSortedSet;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
@@ -58,7 +57,7 @@ public record RevocationList(
     /** A sorted array of encodings needs a quarter of the memory of a {@code HashSet<BigInteger>}. */
     private static final Comparator<byte[]> SERIAL_ORDER = Arrays::compare;
 
-private static final SortedSet<byte[]> NO_SERIALS = ImmutableSortedSet.copyOf(SERIAL_ORDER, List.of());
+    private static final SortedSet<byte[]> NO_SERIALS = ImmutableSortedSet.copyOf(SERIAL_ORDER, List.of());
 
     public RevocationList {
         crls = List.copyOf(crls);
@@ -90,7 +89,8 @@ private static final SortedSet<byte[]> NO_SERIALS = ImmutableSortedSet.copyOf(SE
         for (X509CRL crl : all) {
             X500Principal issuer = crl.getIssuerX500Principal();
             if (issuer.getEncoded().length > MAX_ISSUER_BYTES) {
-                throw new IllegalArgumentException(source + " contains a CRL whose issuer has more than " + MAX_ISSUER_BYTES + " bytes; use a CA with a shorter name");
+                throw new IllegalArgumentException(source + " contains a CRL whose issuer has more than "
+                        + MAX_ISSUER_BYTES + " bytes; use a CA with a shorter name");
             }
             Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
             if (signer.isPresent()) {
@@ -106,14 +106,15 @@ private static final SortedSet<byte[]> NO_SERIALS = ImmutableSortedSet.copyOf(SE
                     && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty();
             List<byte[]> issuerSerials =
                     (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new ArrayList<>());
-            entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber().toByteArray()));
+            entries(crl)
+                    .forEach(entry -> issuerSerials.add(entry.getSerialNumber().toByteArray()));
         }
         return new RevocationList(
                 source,
                 crls,
                 unverified,
-Maps.transformValues(serials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
-Maps.transformValues(namesakeSerials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
+                Maps.transformValues(serials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
+                Maps.transformValues(namesakeSerials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
                 lifetimes.build().min(Comparator.comparing(Lifetime::end)));
     }
 

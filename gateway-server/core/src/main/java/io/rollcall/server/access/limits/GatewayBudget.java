@@ -1,16 +1,14 @@
 package io.rollcall.server.access.limits;
 
-import java.util.Comparator;
-import io.rollcall.server.base.alarm.Alarm.Subject;
-import com.github.benmanes.caffeine.cache.Ticker;
-import java.util.function.ToLongFunction;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RetainedHistory;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

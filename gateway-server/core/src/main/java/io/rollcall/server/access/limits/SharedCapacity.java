@@ -1,6 +1,5 @@
 package io.rollcall.server.access.limits;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,7 +20,7 @@ public final class SharedCapacity {
     /** An account is small while its loan is at most one part in this many, so the last quarter suffices for 16. */
     private static final int SMALL_PART = 64;
 
-private static final int QUIET_POLLS = 60; // This outlasts the retry delay of refused clients.
+    private static final int QUIET_POLLS = 60; // This outlasts the retry delay of refused clients.
 
     private final long capacity;
     private final AtomicLong shares = new AtomicLong();
@@ -101,7 +100,7 @@ private static final int QUIET_POLLS = 60; // This outlasts the retry delay of r
         }
 
         synchronized long claimOn(SharedCapacity resource) {
-return resource == SharedCapacity.this ? claim(0, 0, 0) : 0;
+            return resource == SharedCapacity.this ? claim(0, 0, 0) : 0;
         }
 
         private long claim(long moreStored, long morePrepaid, long moreOpen) {

@@ -1,9 +1,9 @@
 package io.rollcall.server.access.token;
 
-import io.rollcall.server.access.limits.NamespaceBudget;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.https.BoundedHttpClient;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.threads.OutOfMemory;
@@ -182,7 +182,7 @@ public final class RemoteJwks implements KeySource {
     /** Stops fetching, and cancels a running download. The listener is not notified after this method returns. */
     public synchronized void stop() {
         charge(0);
-budget = null;
+        budget = null;
         isStopped = true;
         if (downloading != null) {
             downloading.interrupt();

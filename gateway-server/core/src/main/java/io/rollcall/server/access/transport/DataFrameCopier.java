@@ -1,13 +1,13 @@
 package io.rollcall.server.access.transport;
 
-import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.Optional;
-import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import java.util.Optional;
 
 /**
  * Gives each DATA frame a buffer of its own size. Netty passes a slice of everything that it has decrypted at once, so
@@ -26,7 +26,8 @@ final class DataFrameCopier extends Http2FrameListenerDecorator {
     }
 
     @Override
-    public int onDataRead(ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean isLast) throws Http2Exception {
+    public int onDataRead(ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean isLast)
+            throws Http2Exception {
         ByteBuf copy = data.copy();
         try {
             return super.onDataRead(context, stream, copy, padding, isLast);

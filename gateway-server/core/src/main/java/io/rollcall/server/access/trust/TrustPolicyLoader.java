@@ -1,11 +1,11 @@
 package io.rollcall.server.access.trust;
 
-import io.rollcall.server.access.limits.GatewayBudget;
 import com.github.benmanes.caffeine.cache.AsyncCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.access.cert.TrustMaterial;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.token.KeySetReader;
 import io.rollcall.server.access.token.KeySource;
 import io.rollcall.server.access.token.RemoteJwks;
@@ -38,7 +38,7 @@ public final class TrustPolicyLoader {
     private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     private final TrustPolicies policies;
-private final GatewayBudget budget;
+    private final GatewayBudget budget;
     private final Clock clock;
     private final Alarms alarms;
     private final KeySetListener listener;
@@ -58,14 +58,15 @@ private final GatewayBudget budget;
      * @param fetchers runs the fetches, with a separate thread for each URL
      */
     public TrustPolicyLoader(
-            TrustPolicies policies, GatewayBudget budget,
+            TrustPolicies policies,
+            GatewayBudget budget,
             Clock clock,
             Alarms alarms,
             KeySetListener listener,
             ScheduledExecutorService scheduler,
             Executor fetchers) {
         this.policies = policies;
-this.budget = budget;
+        this.budget = budget;
         this.clock = clock;
         this.alarms = alarms;
         this.listener = listener;

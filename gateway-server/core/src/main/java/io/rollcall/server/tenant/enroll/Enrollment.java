@@ -128,7 +128,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         editor = new NamespaceEditor(namespaces, served, loader, () -> config, random, clock);
 
         kubernetesKeys = new KubernetesKeys(
-                LocalCluster.ofThisProcess(), quotas.budget(),
+                LocalCluster.ofThisProcess(),
+                quotas.budget(),
                 reports.alarms(),
                 base.threads().timers,
                 base.threads().fetchers,

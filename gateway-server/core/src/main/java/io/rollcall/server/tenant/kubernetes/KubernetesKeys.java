@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.kubernetes;
 
-import io.rollcall.server.access.limits.GatewayBudget;
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.token.RemoteJwks;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.access.token.TokenClaims;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KubernetesKeys {
     private final LocalCluster local;
-private final GatewayBudget budget;
+    private final GatewayBudget budget;
     private final Alarms alarms;
     private final ScheduledExecutorService scheduler;
     private final Executor fetchers;
@@ -55,9 +55,14 @@ private final GatewayBudget budget;
 
     /** @param fetchers must provide a thread for each slow key set */
     public KubernetesKeys(
-            LocalCluster local, GatewayBudget budget, Alarms alarms, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {
+            LocalCluster local,
+            GatewayBudget budget,
+            Alarms alarms,
+            ScheduledExecutorService scheduler,
+            Executor fetchers,
+            Ticker ticker) {
         this.local = local;
-this.budget = budget;
+        this.budget = budget;
         this.alarms = alarms;
         this.scheduler = scheduler;
         this.fetchers = fetchers;

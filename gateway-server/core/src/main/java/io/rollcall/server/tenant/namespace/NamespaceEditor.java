@@ -1,6 +1,5 @@
 package io.rollcall.server.tenant.namespace;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.config.ExternalTrust;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -217,7 +217,8 @@ public final class NamespaceEditor {
         }
     }
 
-    private void store(NamespaceName name, Draft draft, List<Change> conditions) throws IOException, ChangeRefusedException {
+    private void store(NamespaceName name, Draft draft, List<Change> conditions)
+            throws IOException, ChangeRefusedException {
         try {
             records.putIfRoom(draft.previous(), draft.next(), draft.chunks(), conditions);
             served.clearRefusal(name);
@@ -233,7 +234,11 @@ public final class NamespaceEditor {
         try {
             NamespaceRecord previous = records.findLatest(trust.name().value()).orElse(null);
             if (importsWithoutRoom.remove(trust.name())) { // The retry in each second must not parse a large CRL.
-                records.reserve(previous, draft(previous, Source.FILE, trust, definition.settings()).next()).run();
+                records.reserve(
+                                previous,
+                                draft(previous, Source.FILE, trust, definition.settings())
+                                        .next())
+                        .run();
             }
             TrustMaterial material = loader.validate(config.get().identity(), trust);
             Draft draft = draft(previous, Source.FILE, trust, definition.settings());

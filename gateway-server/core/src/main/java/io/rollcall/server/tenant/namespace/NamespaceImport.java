@@ -46,7 +46,7 @@ public final class NamespaceImport implements Reloadable {
     private final ReloadReports reports;
     private final Map<NamespaceName, WatchedFiles> watched = new TreeMap<>();
     private final Map<NamespaceName, Section> sections = new HashMap<>();
-private boolean isStarting = true;
+    private boolean isStarting = true;
 
     /** A change to any of these values requires another import. */
     private record Section(NamespaceConfig trust, NamespaceSettings settings, boolean dev) {}
@@ -105,7 +105,8 @@ private boolean isStarting = true;
                 Subject.of(AlarmType.TRUST_POLICY, name),
                 () -> alarmText(loader.policies().serves(name)),
                 () -> editor.importSection(
-                        new NamespaceDefinition.External(section.trust().trustOnDisk(), section.settings()), isStarting));
+                        new NamespaceDefinition.External(section.trust().trustOnDisk(), section.settings()),
+                        isStarting));
     }
 
     @Override

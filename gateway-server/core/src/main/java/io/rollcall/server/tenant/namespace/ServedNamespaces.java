@@ -1,10 +1,10 @@
 package io.rollcall.server.tenant.namespace;
 
-import io.rollcall.server.access.limits.NamespaceBudget;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
 import io.rollcall.issuer.PemText;
 import io.rollcall.server.access.cert.TrustMaterial;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.KeySetReader;
 import io.rollcall.server.access.token.KeySource;
@@ -65,7 +65,7 @@ public final class ServedNamespaces {
     private final Clock clock;
     private final Map<String, Applied> applied = new ConcurrentHashMap<>();
     private final Set<String> failing = new HashSet<>();
-private final Set<NamespaceName> refused = new HashSet<>();
+    private final Set<NamespaceName> refused = new HashSet<>();
     /** The namespaces that can change without a new record, because they are failing, deferred or rotating a CA. */
     private final Set<NamespaceName> unsettled = new HashSet<>();
 
@@ -137,7 +137,7 @@ private final Set<NamespaceName> refused = new HashSet<>();
                 && (record == null || !record.id().equals(before.namespace().id()))) {
             applied.remove(name.value());
             loader.drop(name);
-clearRefusal(name);
+            clearRefusal(name);
             undecryptable.remove(name.value());
             log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
         }
@@ -171,7 +171,7 @@ clearRefusal(name);
             loader.policies().put(policy(name, issued, wanted));
         } else if (!wanted.hasSameExternalTrust(before)) {
             loader.apply(wanted.config().identity(), records.load(name, Objects.requireNonNull(record.external())));
-clearRefusal(name);
+            clearRefusal(name);
             log.atInfo().addKeyValue("namespace", name).log("{}: loaded the trust bundle, CRL and signing keys", name);
         }
         applied.put(name.value(), wanted);
@@ -187,7 +187,11 @@ clearRefusal(name);
         if (applied.containsKey(name.value())) {
             refused.add(name);
             AlarmText text = NamespaceImport.alarmText(true);
-            alarms.raise(Subject.of(AlarmType.TRUST_POLICY, name), text.problem(), text.consequence(), NamespaceBudget.NO_ROOM);
+            alarms.raise(
+                    Subject.of(AlarmType.TRUST_POLICY, name),
+                    text.problem(),
+                    text.consequence(),
+                    NamespaceBudget.NO_ROOM);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.rollcall.server.tenant.state;
 
-import io.rollcall.server.access.limits.GatewayBudget;
 import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -35,7 +35,8 @@ public final class CertificateBlocklist {
                 CertificateBlock.class,
                 (block, before, after) ->
                         onChange.accept(new NamespaceName(block.certificate().namespace())));
-        blocks.meter((block, count) -> budget.of(block.certificate().namespace()).addRecords(RECORD_BYTES * count));
+        blocks.meter(
+                (block, count) -> budget.of(block.certificate().namespace()).addRecords(RECORD_BYTES * count));
     }
 
     /**

@@ -7,7 +7,6 @@ import io.rollcall.join.KeyFingerprint;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.trust.EnrolledKeys;
 import io.rollcall.server.base.identity.Caller;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;

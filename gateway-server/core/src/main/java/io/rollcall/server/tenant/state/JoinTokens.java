@@ -1,13 +1,13 @@
 package io.rollcall.server.tenant.state;
 
-import io.rollcall.server.access.limits.NamespaceBudget;
-import io.rollcall.server.access.limits.GatewayBudget;
 import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
 
 import com.google.common.collect.Lists;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.rollcall.join.JoinToken;
+import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -41,7 +41,8 @@ public final class JoinTokens {
     private final Clock clock;
 
     /** @param onChange receives the namespace of each changed token, and must not block */
-    public JoinTokens(RecordStore store, GatewayBudget budget, Consumer<String> onChange, SecureRandom random, Clock clock)
+    public JoinTokens(
+            RecordStore store, GatewayBudget budget, Consumer<String> onChange, SecureRandom random, Clock clock)
             throws IOException {
         this.budget = budget;
         this.random = random;

@@ -1,8 +1,7 @@
 package io.rollcall.server.tenant.state;
 
-import java.util.Set;
-import io.rollcall.server.access.limits.NamespaceBudget;
 import com.google.common.collect.Sets;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.config.NamespaceSettings;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,9 @@ public record NamespaceRecord(
     long estimatedBytes() {
         KubernetesRule rule = issued == null ? null : issued.settings().kubernetes();
         return (external == null ? 0 : external.estimatedBytes())
-                + (rule == null ? 0 : NamespaceBudget.PARSED_FACTOR * rule.toString().length());
+                + (rule == null
+                        ? 0
+                        : NamespaceBudget.PARSED_FACTOR * rule.toString().length());
     }
 
     Set<String> chunks() {

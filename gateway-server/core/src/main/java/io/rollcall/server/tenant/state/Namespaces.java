@@ -1,12 +1,9 @@
 package io.rollcall.server.tenant.state;
 
-import java.util.Set;
-import org.slf4j.LoggerFactory;
-import io.rollcall.server.access.limits.NamespaceBudget;
-import org.slf4j.Logger;
 import static io.rollcall.server.tenant.state.StoredTrust.CHUNK_BYTES;
 
 import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
@@ -27,7 +24,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the record of each namespace, and the chunks of its {@link StoredTrust}. Chunks are written first, and take
@@ -58,7 +58,8 @@ public final class Namespaces {
         // Chunks are charged separately, because they precede and outlast their record.
         chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
         records.meter((record, count) -> budget.of(record.name())
-                .addRecords((record.estimatedBytes() - CHUNK_BYTES * record.chunks().size()) * count));
+                .addRecords(
+                        (record.estimatedBytes() - CHUNK_BYTES * record.chunks().size()) * count));
     }
 
     public Optional<NamespaceRecord> find(String name) {
@@ -183,13 +184,15 @@ public final class Namespaces {
         chunks.flush();
         records.flush();
         Instant limit = clock.instant().minus(UPLOAD_TIME);
-        deleteIfUnused(chunks.matching(chunk -> chunk.storedAt().isBefore(limit)).keySet());
+        deleteIfUnused(
+                chunks.matching(chunk -> chunk.storedAt().isBefore(limit)).keySet());
     }
 
     private void deleteIfUnused(Set<String> keys) throws IOException {
         for (String key : keys) {
             Chunk chunk = chunks.get(key).orElse(null);
-            NamespaceRecord owner = chunk == null ? null : find(chunk.namespace()).orElse(null);
+            NamespaceRecord owner =
+                    chunk == null ? null : find(chunk.namespace()).orElse(null);
             if (chunk != null && (owner == null || !owner.chunks().contains(key))) {
                 chunks.replace(key, chunk, null, List.of(records.change(chunk.namespace(), owner, owner)));
             }

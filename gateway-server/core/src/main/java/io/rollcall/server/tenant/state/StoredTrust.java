@@ -1,9 +1,6 @@
 package io.rollcall.server.tenant.state;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import static io.rollcall.server.access.limits.NamespaceBudget.PARSED_FACTOR;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.base.Splitter;
@@ -13,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The stored form of {@link ExternalTrust}. A CRL may have 4 MiB, but an etcd request only 1.5 MiB. The record therefore
@@ -76,7 +75,8 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
         long bytes = PARSED_FACTOR * options.toString().length();
         for (Map.Entry<String, Content> file : files.entrySet()) {
             Content content = file.getValue();
-            long length = content.start().length() + (long) PART_LENGTH * content.chunks().size();
+            long length = content.start().length()
+                    + (long) PART_LENGTH * content.chunks().size();
             bytes += length * (file.getKey().equals(ExternalTrust.CRL) ? CRL_FACTOR : PARSED_FACTOR);
         }
         return bytes;

@@ -1,8 +1,5 @@
 package io.rollcall.server.access.admission;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,8 +11,11 @@ import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the exact boundary of each quota on open calls, to catch off-by-one errors. */
 class OpenCallsTest {
@@ -92,20 +92,20 @@ class OpenCallsTest {
         assertThat(budget.memory().claimed()).isEqualTo(OpenCalls.CALL_BYTES);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 16000, 128000", "100, 1, 51200"})
+    void i4_aPartialRequest_isChargedAsDirectMemory(int fragments, int bytes, long charge) {
+        GatewayBudget budget = new GatewayBudget(1 << 30, 1);
+        InboundBuffering.RequestTracer request = new InboundBuffering.RequestTracer();
+        request.startCounting(
+                new OpenCalls(budget.of("alpha")), Quotas.from(TestSettings.DEFAULTS), true, refusal -> {});
 
-@ParameterizedTest
-@CsvSource({"1, 16000, 128000", "100, 1, 51200"})
-void i4_aPartialRequest_isChargedAsDirectMemory(int fragments, int bytes, long charge) {
-    GatewayBudget budget = new GatewayBudget(1 << 30, 1);
-    InboundBuffering.RequestTracer request = new InboundBuffering.RequestTracer();
-    request.startCounting(new OpenCalls(budget.of("alpha")), Quotas.from(TestSettings.DEFAULTS), true, refusal -> {});
-
-    IntStream.range(0, fragments).forEach(fragment -> request.inboundWireSize(bytes));
-    assertThat(budget.memory().claimed()).isEqualTo(charge);
-    long size = (long) fragments * bytes;
-    request.inboundMessageRead(0, size, size);
-    assertThat(budget.memory().claimed()).isEqualTo(size * InboundBuffering.MEMORY_EXPANSION_FACTOR);
-    request.onDelivered();
-    assertThat(budget.memory().claimed()).isZero();
-}
+        IntStream.range(0, fragments).forEach(fragment -> request.inboundWireSize(bytes));
+        assertThat(budget.memory().claimed()).isEqualTo(charge);
+        long size = (long) fragments * bytes;
+        request.inboundMessageRead(0, size, size);
+        assertThat(budget.memory().claimed()).isEqualTo(size * InboundBuffering.MEMORY_EXPANSION_FACTOR);
+        request.onDelivered();
+        assertThat(budget.memory().claimed()).isZero();
+    }
 }

@@ -1,15 +1,10 @@
 package io.rollcall.server.access.limits;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Clock;
-import io.rollcall.server.testing.TestTicker;
-import java.util.function.IntFunction;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.rollcall.server.base.alarm.Alarms;
-import io.rollcall.server.base.alarm.Alarm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -21,13 +16,17 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GatewayBudgetTest {
     /** What the serial collector can use of two thirds of 1 GiB. */
@@ -167,45 +166,46 @@ class GatewayBudgetTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 20", "0, 80", "0, 120", "980, 20"})
+    void i4_aSmallTenant_restarts_whileFifteenOthersTakeWhateverItReleases(int idleNamespaces, int nodes) {
+        IntStream.range(0, idleNamespaces).forEach(number -> serve("idle-" + number, 0));
+        List<NamespaceBudget> greedy = IntStream.range(0, 15)
+                .mapToObj(number -> serve("greedy-" + number, 0))
+                .toList();
+        NamespaceBudget small = serve("small", nodes);
+        small.addIdentities(nodes);
+        small.addRecords(16 << 20); // A large CRL does not make its nodes a large tenant.
 
-@ParameterizedTest
-@CsvSource({"0, 20", "0, 80", "0, 120", "980, 20"})
-void i4_aSmallTenant_restarts_whileFifteenOthersTakeWhateverItReleases(int idleNamespaces, int nodes) {
-    IntStream.range(0, idleNamespaces).forEach(number -> serve("idle-" + number, 0));
-    List<NamespaceBudget> greedy = IntStream.range(0, 15).mapToObj(number -> serve("greedy-" + number, 0)).toList();
-    NamespaceBudget small = serve("small", nodes);
-    small.addIdentities(nodes);
-    small.addRecords(16 << 20); // A large CRL does not make its nodes a large tenant.
+        for (int running = 0; running < nodes; running++) {
+            budget.committed(new NamespaceName("small"), stateWith(running), List.of());
+            greedy.forEach(GatewayBudgetTest::borrowAll);
+            connect(small);
+            small.reserveRegistration(DETAILS, Optional.empty()).run();
+        }
 
-    for (int running = 0; running < nodes; running++) {
-        budget.committed(new NamespaceName("small"), stateWith(running), List.of());
-        greedy.forEach(GatewayBudgetTest::borrowAll);
-        connect(small);
-        small.reserveRegistration(DETAILS, Optional.empty()).run();
+        assertThat(budget.memory().claimed()).isLessThan(budget.memory().capacity());
     }
 
-    assertThat(budget.memory().claimed()).isLessThan(budget.memory().capacity());
-}
+    @Test
+    void theAlarm_namesTheLargestTenant_andLastsWhileTheBudgetIsExhausted() {
+        Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
 
-@Test
-void theAlarm_namesTheLargestTenant_andLastsWhileTheBudgetIsExhausted() {
-    Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
-    
-    IntFunction<List<Alarm>> afterSeconds = seconds -> {
-        IntStream.range(0, seconds).forEach(second -> budget.checkAlarms(alarms));
-        return alarms.all();
-    };
-    NamespaceBudget quiet = serve("quiet", 5);
-    assertThat(afterSeconds.apply(1)).isEmpty();
+        IntFunction<List<Alarm>> afterSeconds = seconds -> {
+            IntStream.range(0, seconds).forEach(second -> budget.checkAlarms(alarms));
+            return alarms.all();
+        };
+        NamespaceBudget quiet = serve("quiet", 5);
+        assertThat(afterSeconds.apply(1)).isEmpty();
 
-    long borrowed = borrowAll(serve("greedy", 0));
-    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("MEMORY_BUDGET", "greedy held", "-Xmx");
-    budget.of("greedy").release(borrowed);
-    assertThat(afterSeconds.apply(59)).hasSize(1);
-    assertThat(afterSeconds.apply(1)).isEmpty();
+        long borrowed = borrowAll(serve("greedy", 0));
+        assertThat(afterSeconds.apply(1)).singleElement().asString().contains("MEMORY_BUDGET", "greedy held", "-Xmx");
+        budget.of("greedy").release(borrowed);
+        assertThat(afterSeconds.apply(59)).hasSize(1);
+        assertThat(afterSeconds.apply(1)).isEmpty();
 
-    quiet.addRecords(HEAP);
-    assertThat(afterSeconds.apply(1)).singleElement().asString().contains("quiet held");
-    IntStream.range(0, 5).forEach(node -> connect(quiet));
-}
+        quiet.addRecords(HEAP);
+        assertThat(afterSeconds.apply(1)).singleElement().asString().contains("quiet held");
+        IntStream.range(0, 5).forEach(node -> connect(quiet));
+    }
 }

@@ -1,10 +1,10 @@
 package io.rollcall.server.access.token;
 
-import io.rollcall.server.access.limits.GatewayBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -274,22 +274,21 @@ class RemoteJwksTest {
         assertThat(events).isEmpty();
     }
 
+    @Test
+    void i4_fetchedKeys_areCharged_andOnlyTheirGrowthIsRefused() throws Exception {
+        server.content += " ".repeat(100_000);
+        keys.start();
+        awaitIdle();
+        assertThat(keys.probe()).isEmpty();
+        assertThat(budget.memory().claimed()).isGreaterThan(budget.memory().capacity());
+        TokenKeys first = keys.keys().keys();
 
-@Test
-void i4_fetchedKeys_areCharged_andOnlyTheirGrowthIsRefused() throws Exception {
-    server.content += " ".repeat(100_000);
-    keys.start();
-    awaitIdle();
-    assertThat(keys.probe()).isEmpty();
-    assertThat(budget.memory().claimed()).isGreaterThan(budget.memory().capacity());
-    TokenKeys first = keys.keys().keys();
+        server.content += " ";
+        assertThat(keys.probe()).isPresent();
+        assertThat(events).last().asString().contains("failed", "memory budget");
+        assertThat(keys.keys().keys()).isSameAs(first);
 
-    server.content += " ";
-    assertThat(keys.probe()).isPresent();
-    assertThat(events).last().asString().contains("failed", "memory budget");
-    assertThat(keys.keys().keys()).isSameAs(first);
-
-    keys.stop();
-    assertThat(budget.memory().claimed()).isZero();
-}
+        keys.stop();
+        assertThat(budget.memory().claimed()).isZero();
+    }
 }

@@ -1,10 +1,10 @@
 package io.rollcall.server.access.trust;
 
-import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.nio.file.Path;
@@ -36,7 +36,8 @@ public final class TestTrustPolicies {
 
     static TrustPolicyLoader loader(TrustPolicies policies, Clock clock, ScheduledExecutorService background) {
         return new TrustPolicyLoader(
-                policies, TestQuotas.unlimitedBudget(),
+                policies,
+                TestQuotas.unlimitedBudget(),
                 clock,
                 new Alarms(clock, alarmNamespace -> {}),
                 new NoopIdentityListener(),

@@ -1,8 +1,7 @@
 package io.rollcall.server.tenant.enroll;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.base.config.TestQuotas;
 import static io.rollcall.server.tenant.enroll.SignedRequests.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.access.limits.GatewayBudget;
@@ -124,20 +123,21 @@ class IdentityLimitTest {
         collector.makeSpace(ALPHA);
     }
 
+    @Test
+    void i4_joinTokens_areCharged_butRevocationsNeedNoRoom() throws Exception {
+        Administrator admin = new Administrator("admin", List.of());
+        enroll(1);
+        budget.of("greedy").addRecords(32 << 20);
+        for (int included = 0; included < 12; included++) {
+            tokens.create(admin, ALPHA.ref(), JoinTokenOptions.DEFAULT);
+        }
 
-@Test
-void i4_joinTokens_areCharged_butRevocationsNeedNoRoom() throws Exception {
-    Administrator admin = new Administrator("admin", List.of());
-    enroll(1);
-    budget.of("greedy").addRecords(32 << 20);
-    for (int included = 0; included < 12; included++) {
-        tokens.create(admin, ALPHA.ref(), JoinTokenOptions.DEFAULT);
+        assertThatThrownBy(() -> tokens.create(admin, ALPHA.ref(), JoinTokenOptions.DEFAULT))
+                .hasMessageContaining("memory budget");
+        long claimed = budget.memory().claimed();
+        tokens.revoke(admin, ALPHA.ref(), tokens.all(ALPHA.ref()).get(0).id(), "leaked");
+        identities.revoke(
+                admin, identities.find(ALPHA.ref(), IdentityName.node(1)).orElseThrow(), "stolen");
+        assertThat(budget.memory().claimed()).isEqualTo(claimed);
     }
-
-    assertThatThrownBy(() -> tokens.create(admin, ALPHA.ref(), JoinTokenOptions.DEFAULT)).hasMessageContaining("memory budget");
-    long claimed = budget.memory().claimed();
-    tokens.revoke(admin, ALPHA.ref(), tokens.all(ALPHA.ref()).get(0).id(), "leaked");
-    identities.revoke(admin, identities.find(ALPHA.ref(), IdentityName.node(1)).orElseThrow(), "stolen");
-    assertThat(budget.memory().claimed()).isEqualTo(claimed);
-}
 }

@@ -1,6 +1,5 @@
 package io.rollcall.server.tenant.kubernetes;
 
-import io.rollcall.server.base.config.TestQuotas;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -10,6 +9,7 @@ import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys.SignedToken;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.NodeIdRange;
@@ -69,7 +69,13 @@ class KubernetesKeysTest {
     }
 
     private KubernetesKeys keys(Map<String, String> environment) {
-        return new KubernetesKeys(new LocalCluster(environment, mount), TestQuotas.unlimitedBudget(), alarms, scheduler, fetches::add, nanos::get);
+        return new KubernetesKeys(
+                new LocalCluster(environment, mount),
+                TestQuotas.unlimitedBudget(),
+                alarms,
+                scheduler,
+                fetches::add,
+                nanos::get);
     }
 
     private static KubernetesRule rule(String issuer, String jwks, String jwksCa) {

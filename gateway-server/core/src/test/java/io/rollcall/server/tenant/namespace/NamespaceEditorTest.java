@@ -1,19 +1,5 @@
 package io.rollcall.server.tenant.namespace;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.access.limits.GatewayBudget;
-import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.NodeIdRange;
-import io.rollcall.server.tenant.state.Authority;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.store.DamagedRecords;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import java.util.function.UnaryOperator;
-import io.rollcall.server.base.config.TestQuotas;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +16,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.server.access.auth.NoopIdentityListener;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.alarm.Alarms;
@@ -37,11 +24,21 @@ import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.state.Administrator;
+import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,10 +51,13 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests gateways that share a store, and that see each other's changes only when they read it. */
 class NamespaceEditorTest {
@@ -103,8 +103,14 @@ class NamespaceEditorTest {
 
     private TestNamespaces start() {
         policies = new TrustPolicies((holder, serial) -> false);
-        TrustPolicyLoader loader =
-                new TrustPolicyLoader(policies, TestQuotas.unlimitedBudget(), clock, alarms, new NoopIdentityListener(), background, background);
+        TrustPolicyLoader loader = new TrustPolicyLoader(
+                policies,
+                TestQuotas.unlimitedBudget(),
+                clock,
+                alarms,
+                new NoopIdentityListener(),
+                background,
+                background);
         TestNamespaces gateway = new TestNamespaces(store, config, loader, alarms, clock);
         gateway.served.update();
         return gateway;
@@ -295,95 +301,100 @@ class NamespaceEditorTest {
                 .doesNotContain("PRIVATE");
     }
 
+    private static long claimed(TestNamespaces gateway) {
+        return gateway.quotas.budget().memory().claimed();
+    }
 
-private static long claimed(TestNamespaces gateway) {
-    return gateway.quotas.budget().memory().claimed();
-}
+    /** Lets another tenant take the whole budget, and returns the release. */
+    private static Runnable exhaust(TestNamespaces gateway) {
+        GatewayBudget budget = gateway.quotas.budget();
+        budget.of("greedy").addRecords(budget.memory().capacity());
+        return () -> budget.of("greedy").addRecords(-budget.memory().capacity());
+    }
 
-/** Lets another tenant take the whole budget, and returns the release. */
-private static Runnable exhaust(TestNamespaces gateway) {
-    GatewayBudget budget = gateway.quotas.budget();
-    budget.of("greedy").addRecords(budget.memory().capacity());
-    return () -> budget.of("greedy").addRecords(-budget.memory().capacity());
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"crl", "trust-bundle", "jwks"})
+    void i4_aFileWithoutRoom_isRefused_andRaisesAnAlarm(String file) {
+        TestNamespaces gateway = start();
+        apply(gateway, ca.numberedRevocationList(1, node));
+        String stored = store.rows.toString();
+        Runnable release = exhaust(gateway);
+        UnaryOperator<String> padding = key -> "\n".repeat(key.equals(file) ? 100_000 : 0);
+        bundle += padding.apply("trust-bundle");
+        keys = (new String(keys, UTF_8) + padding.apply("jwks")).getBytes(UTF_8);
+        String crl = ca.numberedRevocationList(2) + padding.apply("crl");
 
-@ParameterizedTest
-@ValueSource(strings = {"crl", "trust-bundle", "jwks"})
-void i4_aFileWithoutRoom_isRefused_andRaisesAnAlarm(String file) {
-    TestNamespaces gateway = start();
-    apply(gateway, ca.numberedRevocationList(1, node));
-    String stored = store.rows.toString();
-    Runnable release = exhaust(gateway);
-    UnaryOperator<String> padding = key -> "\n".repeat(key.equals(file) ? 100_000 : 0);
-    bundle += padding.apply("trust-bundle");
-    keys = (new String(keys, UTF_8) + padding.apply("jwks")).getBytes(UTF_8);
-    String crl = ca.numberedRevocationList(2) + padding.apply("crl");
+        assertThatThrownBy(() -> apply(gateway, crl)).hasMessageContaining("memory budget");
+        assertThatThrownBy(() -> gateway.editor.importSection(definition(crl), false))
+                .hasMessageContaining("memory budget");
+        assertThatThrownBy(() -> gateway.editor.importSection(definition(crl.replace("X509", "none")), false))
+                .as("a retry parses nothing")
+                .hasMessageContaining("memory budget");
+        assertThat(store.rows).hasToString(stored);
+        assertRevoked();
+        assertThat(alarms.all()).singleElement().asString().contains("TRUST_POLICY", "memory budget");
 
-    assertThatThrownBy(() -> apply(gateway, crl)).hasMessageContaining("memory budget");
-    assertThatThrownBy(() -> gateway.editor.importSection(definition(crl), false)).hasMessageContaining("memory budget");
-    assertThatThrownBy(() -> gateway.editor.importSection(definition(crl.replace("X509", "none")), false))
-        .as("a retry parses nothing").hasMessageContaining("memory budget");
-    assertThat(store.rows).hasToString(stored);
-    assertRevoked();
-    assertThat(alarms.all()).singleElement().asString().contains("TRUST_POLICY", "memory budget");
+        release.run();
+        apply(gateway, crl);
+        assertThat(alarms.all()).isEmpty();
+    }
 
-    release.run();
-    apply(gateway, crl);
-    assertThat(alarms.all()).isEmpty();
-}
+    @Test
+    void i4_aKubernetesRuleWithoutRoom_isRefused() throws IOException {
+        TestNamespaces gateway = start();
+        Instant now = clock.instant();
+        ManagedNamespace issued = new ManagedNamespace(
+                "beta", "id", "ana", now, IssuanceRules.DEFAULT, List.of(Authority.of(1, "", "", "", now)), now);
+        NamespaceRecord beta =
+                new NamespaceRecord("beta", "id", NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
+        gateway.records.put(null, beta, Map.of(), List.of());
+        exhaust(gateway);
+        KubernetesRule rule =
+                new KubernetesRule("a", "a", "a", NodeIdRange.DEFAULT, "a", "https://a", bundle.repeat(10));
+        IssuanceRules rules = new IssuanceRules(Duration.ofDays(1), false, rule);
 
-@Test
-void i4_aKubernetesRuleWithoutRoom_isRefused() throws IOException {
-    TestNamespaces gateway = start();
-    Instant now = clock.instant();
-    ManagedNamespace issued = new ManagedNamespace("beta", "id", "ana", now, IssuanceRules.DEFAULT, List.of(Authority.of(1, "", "", "", now)), now);
-    NamespaceRecord beta = new NamespaceRecord("beta", "id", NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
-    gateway.records.put(null, beta, Map.of(), List.of());
-    exhaust(gateway);
-    KubernetesRule rule = new KubernetesRule("a", "a", "a", NodeIdRange.DEFAULT, "a", "https://a", bundle.repeat(10));
-    IssuanceRules rules = new IssuanceRules(Duration.ofDays(1), false, rule);
+        assertThatThrownBy(() -> gateway.editor.configure(
+                        new Administrator("ana", List.of()), beta, NamespaceSettings.NONE, rules))
+                .hasMessageContaining("memory budget");
+        assertThat(gateway.records.findLatest("beta")).contains(beta);
+    }
 
-    assertThatThrownBy(() -> gateway.editor.configure(new Administrator("ana", List.of()), beta, NamespaceSettings.NONE, rules))
-        .hasMessageContaining("memory budget");
-    assertThat(gateway.records.findLatest("beta")).contains(beta);
-}
+    @Test
+    void i4_aStoredCrl_isChargedAndServedEverywhere_andReplacingItNeedsNoRoom() throws IOException {
+        TestNamespaces writer = start();
+        TestNamespaces replica = start();
+        apply(writer, largeCrl(1));
+        long charge = claimed(writer);
+        assertThat(charge).isGreaterThan(1 << 20);
 
-@Test
-void i4_aStoredCrl_isChargedAndServedEverywhere_andReplacingItNeedsNoRoom() throws IOException {
-    TestNamespaces writer = start();
-    TestNamespaces replica = start();
-    apply(writer, largeCrl(1));
-    long charge = claimed(writer);
-    assertThat(charge).isGreaterThan(1 << 20);
+        Runnable release = exhaust(replica);
+        replica.records.findLatest("alpha");
+        replica.served.update();
+        assertRevoked();
+        apply(replica, largeCrl(2));
+        release.run();
+        assertThat(List.of(claimed(replica), claimed(start()))).containsOnly(charge);
 
-    Runnable release = exhaust(replica);
-    replica.records.findLatest("alpha");
-    replica.served.update();
-    assertRevoked();
-    apply(replica, largeCrl(2));
-    release.run();
-    assertThat(List.of(claimed(replica), claimed(start()))).containsOnly(charge);
+        apply(replica, ca.numberedRevocationList(3));
+        assertThat(claimed(replica)).isZero();
+    }
 
-    apply(replica, ca.numberedRevocationList(3));
-    assertThat(claimed(replica)).isZero();
-}
+    @Test
+    void i4_atStartup_onlyALargeChangeWaitsForTheRegistry() throws IOException {
+        NamespaceDefinition.External large = definition(largeCrl(1));
 
-@Test
-void i4_atStartup_onlyALargeChangeWaitsForTheRegistry() throws IOException {
-    NamespaceDefinition.External large = definition(largeCrl(1));
+        assertThat(start().editor.importSection(large, true)).hasToString("RETRY");
+        assertThat(start().editor.importSection(large, false)).hasToString("APPLIED");
+        assertThat(start().editor.importSection(definition(largeCrl(2)), true)).hasToString("APPLIED");
+    }
 
-    assertThat(start().editor.importSection(large, true)).hasToString("RETRY");
-    assertThat(start().editor.importSection(large, false)).hasToString("APPLIED");
-    assertThat(start().editor.importSection(definition(largeCrl(2)), true)).hasToString("APPLIED");
-}
+    @Test
+    void d3_aRecordThatCannotBeCharged_affectsOnlyItsNamespace() throws IOException {
+        store.rows.put(Kind.TRUST_CHUNK, "alpha/1", "{}");
+        DamagedRecords damaged = new DamagedRecords(store);
 
-@Test
-void d3_aRecordThatCannotBeCharged_affectsOnlyItsNamespace() throws IOException {
-    store.rows.put(Kind.TRUST_CHUNK, "alpha/1", "{}");
-    DamagedRecords damaged = new DamagedRecords(store);
+        new Namespaces(damaged, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock);
 
-    new Namespaces(damaged, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock);
-
-    assertThat(damaged.problems()).containsOnlyKeys(ALPHA);
-}
+        assertThat(damaged.problems()).containsOnlyKeys(ALPHA);
+    }
 }

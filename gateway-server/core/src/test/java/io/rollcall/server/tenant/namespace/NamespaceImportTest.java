@@ -1,6 +1,5 @@
 package io.rollcall.server.tenant.namespace;
 
-import io.rollcall.server.base.config.TestQuotas;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +18,7 @@ import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigSource;
+import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.TestReloader;
@@ -116,8 +116,14 @@ class NamespaceImportTest {
         Map<String, String> overrides = options.length == 0 ? Map.of() : Map.of(options[0], options[1]);
         ConfigSource source = new ConfigSource(yaml, overrides);
         ReloadReports reports = new ReloadReports(alarms, reloadListener);
-        TrustPolicyLoader loader =
-                new TrustPolicyLoader(policies, TestQuotas.unlimitedBudget(), clock, alarms, new NoopIdentityListener(), background, background);
+        TrustPolicyLoader loader = new TrustPolicyLoader(
+                policies,
+                TestQuotas.unlimitedBudget(),
+                clock,
+                alarms,
+                new NoopIdentityListener(),
+                background,
+                background);
         namespaces = new TestNamespaces(store, source.read(), loader, alarms, clock);
         NamespaceImport imports = new NamespaceImport(source.read(), namespaces.editor, loader, reports);
         namespaces.served.update();

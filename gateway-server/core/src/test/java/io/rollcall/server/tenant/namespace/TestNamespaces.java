@@ -46,8 +46,7 @@ public final class TestNamespaces implements Reloadable {
         try {
             records = new Namespaces(store, (record, before, after) -> {}, quotas.budget(), clock);
             JoinTokens tokens = new JoinTokens(store, quotas.budget(), name -> {}, random, clock);
-            Identities identities =
-                    new Identities(store, tokens, quotas.budget(), name -> {}, name -> {}, clock);
+            Identities identities = new Identities(store, tokens, quotas.budget(), name -> {}, name -> {}, clock);
             ManagedNamespaces managed = new ManagedNamespaces(records, Optional.empty(), () -> "", random, clock);
             state = new EnrollmentState(
                     managed, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
@@ -60,7 +59,8 @@ public final class TestNamespaces implements Reloadable {
 
     public void importFiles(NamespaceConfig namespace) {
         try {
-            editor.importSection(new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE), false);
+            editor.importSection(
+                    new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE), false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
