@@ -32,8 +32,8 @@ final class HeldStreams implements AutoCloseable {
     private static final int WINDOW_BYTES = 65_535;
     private static final int NO_WINDOW = 0;
     private static final int PREFIX_BYTES = 5;
-private static final int FRAME_HEADER_BYTES = 9;
-private static final int UNKNOWN_FRAME = 0x7f;
+    private static final int FRAME_HEADER_BYTES = 9;
+    private static final int UNKNOWN_FRAME = 0x7f;
 
     private final RunningGateway gateway;
     private final DevCredentials credentials;
@@ -128,11 +128,17 @@ private static final int UNKNOWN_FRAME = 0x7f;
         int stream = 2 * connection.streamCount++ + 1;
         connection.open.add(stream);
         byte[] headers = RawHttp2.call("GatewayService/RegisterNode", Map.ofEntries(bearer(credentials)));
-        connection.wire.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, headers)
-            .frame(RawHttp2.DATA, 0, stream, ByteBuffer.allocate(PREFIX_BYTES).putInt(1, 65_000).array());
+        connection
+                .wire
+                .frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, headers)
+                .frame(
+                        RawHttp2.DATA,
+                        0,
+                        stream,
+                        ByteBuffer.allocate(PREFIX_BYTES).putInt(1, 65_000).array());
         ByteBuffer record = ByteBuffer.allocate(16_000 + 2 * FRAME_HEADER_BYTES);
-record.putInt(partBytes << 8 | RawHttp2.DATA).put((byte) 0).putInt(stream);
-record.putInt(FRAME_HEADER_BYTES + partBytes, (16_000 - partBytes) << 8 | UNKNOWN_FRAME);
+        record.putInt(partBytes << 8 | RawHttp2.DATA).put((byte) 0).putInt(stream);
+        record.putInt(FRAME_HEADER_BYTES + partBytes, (16_000 - partBytes) << 8 | UNKNOWN_FRAME);
         for (int part = 0; part < parts; part++) {
             connection.wire.raw(record.array());
         }

@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.api;
 
-import io.rollcall.systemtests.harness.RunningGateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,6 +20,7 @@ import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.ProcessMemory;
+import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import java.nio.file.Files;

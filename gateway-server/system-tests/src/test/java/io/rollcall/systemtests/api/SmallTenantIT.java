@@ -1,196 +1,206 @@
 package io.rollcall.systemtests.api;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import io.rollcall.systemtests.harness.MemberChannel;
-import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.systemtests.harness.GatewayBuilder;
-import io.rollcall.join.JoinToken;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import io.rollcall.systemtests.harness.ConsoleHttp;
-import java.util.Map;
-import com.google.common.io.Closer;
-import java.io.IOException;
-import io.rollcall.systemtests.harness.GatewayJvm;
-import java.nio.file.Path;
-import io.rollcall.systemtests.harness.NodeCalls;
-import io.rollcall.devcerts.NodeRange;
-import org.junit.jupiter.api.io.TempDir;
-import io.rollcall.systemtests.harness.AdminCli;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.rollcall.systemtests.harness.ProcessMemory;
-import java.util.ArrayList;
-import org.junit.jupiter.api.AfterEach;
-import java.util.stream.IntStream;
-import io.rollcall.systemtests.harness.EnrollmentClient;
-import org.junit.jupiter.api.Timeout;
-import io.rollcall.systemtests.harness.GatewayProcess;
-import io.rollcall.devcerts.DevCredentials;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import org.junit.jupiter.api.function.Executable;
+
+import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.join.JoinToken;
 import io.rollcall.systemtests.api.OpenStreamsIT.Kind;
+import io.rollcall.systemtests.harness.AdminCli;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayJvm;
+import io.rollcall.systemtests.harness.GatewayProcess;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.ProcessMemory;
+import io.rollcall.systemtests.harness.RunningGateway;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restarts a small tenant's nodes while other tenants take all the memory or connections that they can get. */
 @Timeout(600)
 class SmallTenantIT {
-private static final String EXHAUSTED = "RESOURCE_EXHAUSTED MEMORY_BUDGET_EXHAUSTED";
+    private static final String EXHAUSTED = "RESOURCE_EXHAUSTED MEMORY_BUDGET_EXHAUSTED";
 
-@TempDir
-private Path dir;
+    @TempDir
+    private Path dir;
 
-private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-@AfterEach
-void close() throws Exception {
-    for (AutoCloseable resource : open) { resource.close(); }
-}
-
-private GatewayBuilder builder(int nodes, int greedy) {
-    List<NodeRange> ranges = new ArrayList<>(List.of(NodeRange.of("alpha", 1, nodes)));
-    IntStream.range(0, greedy).forEach(number -> ranges.add(NodeRange.of("greedy-" + number, 1, 10)));
-    return GatewayBuilder.in(dir).nodes(ranges).options(GatewayBuilder.NO_RATE_LIMITS)
-        .options(AdminCli.TOKEN_OPTION, "--keepalive-interval=1h", "--node-timeout=1d");
-}
-
-private GatewayProcess startWithOneGibibyte(int greedy) {
-    GatewayProcess gateway = builder(20, greedy).enrollment().startProcess(new GatewayJvm().heap("683m"));
-    open.push(gateway);
-    return gateway;
-}
-
-private HeldStreams greedy(RunningGateway gateway, int number) {
-    HeldStreams streams = new HeldStreams(gateway, MemoryBudgetIT.greedy(gateway, number));
-    open.push(streams);
-    return streams;
-}
-
-/** Returns an action that lets two tenants leave replies unread until they are refused again. */
-private Executable unreadReplies(GatewayProcess gateway) throws Exception {
-    MemoryBudgetIT.fillStateAndHistory(gateway, "greedy-0");
-    MemoryBudgetIT.fillStateAndHistory(gateway, "greedy-1");
-    List<HeldStreams> tenants = List.of(greedy(gateway, 0), greedy(gateway, 1));
-    return () -> {
-        for (String method : List.of("GetNodes", "GetLeader")) { // Small replies fill the remainder.
-            for (int number = 0; number < tenants.size(); number++) {
-                HeldStreams streams = tenants.get(number);
-                Map<String, String> token = Map.ofEntries(HeldStreams.bearer(MemoryBudgetIT.greedy(gateway, number)));
-                streams.closeReasons().clear();
-                while (streams.closeReasons().isEmpty()) {
-                    streams.open(HeldStreams.StreamSpec.halfClosed("GatewayService/" + method, token, new byte[0]), 1);
-                }
-                streams.dropIdleConnection();
-            }
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable resource : open) {
+            resource.close();
         }
-        assertThat(tenants.get(1).closeReasons()).containsKey(EXHAUSTED);
-    };
-}
-
-private MemberChannel register(MemberChannel channel, int id, long incarnation) {
-    open.push(channel);
-    NodeCalls.register(channel, id, incarnation);
-    return channel;
-}
-
-private void assertRollingRestart(RunningGateway gateway, int count, Executable takeEverything) throws Throwable {
-    List<MemberChannel> nodes = new ArrayList<>();
-    for (int id = 1; id <= count; id++) {
-        nodes.add(register(NodeCalls.node(gateway, id), id, 1));
     }
-    takeEverything.execute();
-    for (int id = 1; id <= count; id++) {
-        try (MemberChannel old = nodes.remove(0)) {
-            NodeCalls.leave(old, id, request -> request.setIncarnation(1));
+
+    private GatewayBuilder builder(int nodes, int greedy) {
+        List<NodeRange> ranges = new ArrayList<>(List.of(NodeRange.of("alpha", 1, nodes)));
+        IntStream.range(0, greedy).forEach(number -> ranges.add(NodeRange.of("greedy-" + number, 1, 10)));
+        return GatewayBuilder.in(dir)
+                .nodes(ranges)
+                .options(GatewayBuilder.NO_RATE_LIMITS)
+                .options(AdminCli.TOKEN_OPTION, "--keepalive-interval=1h", "--node-timeout=1d");
+    }
+
+    private GatewayProcess startWithOneGibibyte(int greedy) {
+        GatewayProcess gateway = builder(20, greedy).enrollment().startProcess(new GatewayJvm().heap("683m"));
+        open.push(gateway);
+        return gateway;
+    }
+
+    private HeldStreams greedy(RunningGateway gateway, int number) {
+        HeldStreams streams = new HeldStreams(gateway, MemoryBudgetIT.greedy(gateway, number));
+        open.push(streams);
+        return streams;
+    }
+
+    /** Returns an action that lets two tenants leave replies unread until they are refused again. */
+    private Executable unreadReplies(GatewayProcess gateway) throws Exception {
+        MemoryBudgetIT.fillStateAndHistory(gateway, "greedy-0");
+        MemoryBudgetIT.fillStateAndHistory(gateway, "greedy-1");
+        List<HeldStreams> tenants = List.of(greedy(gateway, 0), greedy(gateway, 1));
+        return () -> {
+            for (String method : List.of("GetNodes", "GetLeader")) { // Small replies fill the remainder.
+                for (int number = 0; number < tenants.size(); number++) {
+                    HeldStreams streams = tenants.get(number);
+                    Map<String, String> token =
+                            Map.ofEntries(HeldStreams.bearer(MemoryBudgetIT.greedy(gateway, number)));
+                    streams.closeReasons().clear();
+                    while (streams.closeReasons().isEmpty()) {
+                        streams.open(
+                                HeldStreams.StreamSpec.halfClosed("GatewayService/" + method, token, new byte[0]), 1);
+                    }
+                    streams.dropIdleConnection();
+                }
+            }
+            assertThat(tenants.get(1).closeReasons()).containsKey(EXHAUSTED);
+        };
+    }
+
+    private MemberChannel register(MemberChannel channel, int id, long incarnation) {
+        open.push(channel);
+        NodeCalls.register(channel, id, incarnation);
+        return channel;
+    }
+
+    private void assertRollingRestart(RunningGateway gateway, int count, Executable takeEverything) throws Throwable {
+        List<MemberChannel> nodes = new ArrayList<>();
+        for (int id = 1; id <= count; id++) {
+            nodes.add(register(NodeCalls.node(gateway, id), id, 1));
         }
         takeEverything.execute();
-        nodes.add(register(NodeCalls.node(gateway, id), id, 2));
-    }
-    assertThat(NodeCalls.listed(nodes.get(0))).hasSize(count);
-}
-
-private static void awaitAlarm(RunningGateway gateway, String type) {
-    await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).containsPattern("rollcall_alarm.*" + type + ".*} 1"));
-}
-
-@Test
-@Tag("long")
-void i4_twentyNodes_restart_besideTwoTenantsWithUnreadReplies() throws Throwable {
-    GatewayProcess gateway = startWithOneGibibyte(2);
-
-    assertRollingRestart(gateway, 20, unreadReplies(gateway));
-
-    awaitAlarm(gateway, "memory_budget");
-}
-
-@Test
-@Tag("long")
-void i4_aStoppedTenant_startsItsEightyEnrolledMachines_andRevokesOne() throws Throwable {
-    GatewayProcess gateway = startWithOneGibibyte(2);
-    AdminCli admin = AdminCli.at(gateway);
-    admin.ok("namespace create shop --set node-timeout=1h");
-    JoinToken token = JoinToken.parse(admin.ok("join-token create shop --uses 80 --node-ids 0-79").out());
-    List<Reply> machines = new ArrayList<>();
-    while (machines.size() < 80) {
-        machines.add(await().until(() -> new EnrollmentClient("shop").enroll(gateway, token), reply -> reply.status() == 200));
-    }
-    unreadReplies(gateway).execute();
-
-    for (int id = 0; id < 80; id++) {
-        assertThat(NodeCalls.listed(register(machines.get(id).connect(gateway), id, 1))).hasSize(id + 1);
-    }
-    admin.ok("node revoke shop 0 --reason stolen --yes");
-    admin.ok("join-token create shop");
-}
-
-@ParameterizedTest
-@CsvSource({"4, 16000, 10000", "3, 10241, 10000", "500, 1, 10"})
-@Tag("long")
-void i4_incompleteRequests_doNotExhaustDirectMemory(int parts, int partBytes, int maxStreams) throws Throwable {
-    GatewayProcess gateway = startWithOneGibibyte(6);
-    for (int number = 0; number < 6; number++) {
-        HeldStreams streams = greedy(gateway, number);
-        while (streams.closeReasons().isEmpty() && streams.stillOpen() < maxStreams) {
-            streams.openIncomplete(parts, partBytes);
+        for (int id = 1; id <= count; id++) {
+            try (MemberChannel old = nodes.remove(0)) {
+                NodeCalls.leave(old, id, request -> request.setIncarnation(1));
+            }
+            takeEverything.execute();
+            nodes.add(register(NodeCalls.node(gateway, id), id, 2));
         }
-        assertThat(streams.closeReasons().keySet()).isSubsetOf(EXHAUSTED, "RESOURCE_EXHAUSTED REQUEST_BUFFER_FULL");
+        assertThat(NodeCalls.listed(nodes.get(0))).hasSize(count);
     }
 
-    assertRollingRestart(gateway, 20, () -> {});
-    System.out.println("With incomplete requests: " + ProcessMemory.of(gateway));
-    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern("rollcall_alarm.*direct_memory.*} 1");
-}
+    private static void awaitAlarm(RunningGateway gateway, String type) {
+        await().untilAsserted(() ->
+                assertThat(ConsoleHttp.scrape(gateway)).containsPattern("rollcall_alarm.*" + type + ".*} 1"));
+    }
 
-@Test
-void i4_aSmallTenant_reconnects_besideATenantThatTakesAllConnections() throws Throwable {
-    assertReconnects(9, 160);
-}
+    @Test
+    @Tag("long")
+    void i4_twentyNodes_restart_besideTwoTenantsWithUnreadReplies() throws Throwable {
+        GatewayProcess gateway = startWithOneGibibyte(2);
 
-@Test
-@Tag("long")
-void i4_twentyNodes_reconnect_besideATenantThatTakesAllConnections() throws Throwable {
-    assertReconnects(20, 1_000);
-}
+        assertRollingRestart(gateway, 20, unreadReplies(gateway));
 
-private void assertReconnects(int nodes, int maxConnections) throws Throwable {
-    RunningGateway gateway = builder(nodes, 1).options("--max-connections=" + maxConnections).start();
-    open.push(gateway);
-    DevCredentials greedy = MemoryBudgetIT.greedy(gateway, 0);
+        awaitAlarm(gateway, "memory_budget");
+    }
 
-    assertRollingRestart(gateway, nodes, () -> {
-        HeldStreams connection;
-        do {
-            connection = greedy(gateway, 0);
-            connection.open(Kind.HEALTH_WATCH.streamSpec(Map.ofEntries(HeldStreams.bearer(greedy))), 1);
-            connection.drain();
-        } while (connection.closeReasons().isEmpty());
-        assertThat(connection.closeReasons()).containsOnlyKeys("RESOURCE_EXHAUSTED TOO_MANY_CONNECTIONS");
-        connection.close();
-    });
+    @Test
+    @Tag("long")
+    void i4_aStoppedTenant_startsItsEightyEnrolledMachines_andRevokesOne() throws Throwable {
+        GatewayProcess gateway = startWithOneGibibyte(2);
+        AdminCli admin = AdminCli.at(gateway);
+        admin.ok("namespace create shop --set node-timeout=1h");
+        JoinToken token = JoinToken.parse(
+                admin.ok("join-token create shop --uses 80 --node-ids 0-79").out());
+        List<Reply> machines = new ArrayList<>();
+        while (machines.size() < 80) {
+            machines.add(await().until(
+                            () -> new EnrollmentClient("shop").enroll(gateway, token), reply -> reply.status() == 200));
+        }
+        unreadReplies(gateway).execute();
 
-    awaitAlarm(gateway, "connection_budget");
-}
+        for (int id = 0; id < 80; id++) {
+            assertThat(NodeCalls.listed(register(machines.get(id).connect(gateway), id, 1)))
+                    .hasSize(id + 1);
+        }
+        admin.ok("node revoke shop 0 --reason stolen --yes");
+        admin.ok("join-token create shop");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 16000, 10000", "3, 10241, 10000", "500, 1, 10"})
+    @Tag("long")
+    void i4_incompleteRequests_doNotExhaustDirectMemory(int parts, int partBytes, int maxStreams) throws Throwable {
+        GatewayProcess gateway = startWithOneGibibyte(6);
+        for (int number = 0; number < 6; number++) {
+            HeldStreams streams = greedy(gateway, number);
+            while (streams.closeReasons().isEmpty() && streams.stillOpen() < maxStreams) {
+                streams.openIncomplete(parts, partBytes);
+            }
+            assertThat(streams.closeReasons().keySet()).isSubsetOf(EXHAUSTED, "RESOURCE_EXHAUSTED REQUEST_BUFFER_FULL");
+        }
+
+        assertRollingRestart(gateway, 20, () -> {});
+        System.out.println("With incomplete requests: " + ProcessMemory.of(gateway));
+        assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern("rollcall_alarm.*direct_memory.*} 1");
+    }
+
+    @Test
+    void i4_aSmallTenant_reconnects_besideATenantThatTakesAllConnections() throws Throwable {
+        assertReconnects(9, 160);
+    }
+
+    @Test
+    @Tag("long")
+    void i4_twentyNodes_reconnect_besideATenantThatTakesAllConnections() throws Throwable {
+        assertReconnects(20, 1_000);
+    }
+
+    private void assertReconnects(int nodes, int maxConnections) throws Throwable {
+        RunningGateway gateway =
+                builder(nodes, 1).options("--max-connections=" + maxConnections).start();
+        open.push(gateway);
+        DevCredentials greedy = MemoryBudgetIT.greedy(gateway, 0);
+
+        assertRollingRestart(gateway, nodes, () -> {
+            HeldStreams connection;
+            do {
+                connection = greedy(gateway, 0);
+                connection.open(Kind.HEALTH_WATCH.streamSpec(Map.ofEntries(HeldStreams.bearer(greedy))), 1);
+                connection.drain();
+            } while (connection.closeReasons().isEmpty());
+            assertThat(connection.closeReasons()).containsOnlyKeys("RESOURCE_EXHAUSTED TOO_MANY_CONNECTIONS");
+            connection.close();
+        });
+
+        awaitAlarm(gateway, "connection_budget");
+    }
 }
