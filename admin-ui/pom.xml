@@ -129,6 +129,13 @@
           <artifactId>rollcall-certs-dev</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-certs-dev</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

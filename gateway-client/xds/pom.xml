@@ -32,11 +32,6 @@
       <artifactId>grpc-xds</artifactId>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-certs-dev</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <!-- These credentials need a plain client, which runs on the application's own gRPC. The jar has a relocated copy of
@@ -115,4 +110,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-certs-dev</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-certs-dev</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

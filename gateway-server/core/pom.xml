@@ -264,6 +264,13 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-certs-dev</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.jetbrains.lincheck</groupId>
           <artifactId>lincheck</artifactId>
           <scope>test</scope>

@@ -77,6 +77,13 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-certs-dev</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
       <artifactId>rollcall-client</artifactId>
     </dependency>
     <dependency>

@@ -22,22 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Manages a certificate file ({@code cert.pem}) and its private key file ({@code key.pem}). Existing files are reused
  * if they are still valid, and are regenerated otherwise.
  */
-final class CredentialFiles {
+record CredentialFiles(OutputDirectory output, String certificate, String key) {
     /** Certificates that expire within this time are renewed. */
     static final Duration RENEWAL_MARGIN = Duration.ofDays(1);
 
-    private final OutputDirectory output;
-    private final String certificate;
-    private final String key;
-
+    /** @param prefix the start of both file names, such as {@code alpha/node-1/} */
     CredentialFiles(OutputDirectory output, String prefix) {
-        this.output = output;
-        this.certificate = prefix + "cert.pem";
-        this.key = prefix + "key.pem";
-    }
-
-    Credential load() {
-        return read(output.readRequired(certificate), output.readRequired(key));
+        this(output, prefix + "cert.pem", prefix + "key.pem");
     }
 
     Credential renew(CertificateSpec spec, CertificateAuthority issuer, Clock clock) {
@@ -108,7 +99,7 @@ final class CredentialFiles {
         }
     }
 
-    private Credential read(String certificateText, String keyText) {
+    Credential read(String certificateText, String keyText) {
         String currentFile = key;
         try {
             ECPrivateKey privateKey = PemText.key(keyText);

@@ -33,7 +33,7 @@ final class GatewayYaml {
                 peer-ca: gateway/ca.pem
                 max-token-lifetime: 31d
                 namespaces:
-                """, DevCerts.TRUST_DOMAIN, DevCerts.AUDIENCE));
+                """, DevDirectory.TRUST_DOMAIN, DevDirectory.AUDIENCE));
         for (NamespaceName name : namespaces) {
             text.append(String.format(Locale.ROOT, """
                       %s:

@@ -5,8 +5,10 @@ import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.Keys;
 import io.rollcall.issuer.PemText;
+import io.rollcall.issuer.TokenSigner;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Clock;
 import java.util.List;
 
@@ -30,19 +32,15 @@ record IssuerFiles(OutputDirectory output, Clock clock) {
                 .toList();
     }
 
-    CertificateAuthority loadCa(String name) {
-        return new CertificateAuthority(files(name).load(), clock);
-    }
-
     /**
      * Returns the CA with the given name. Creates the CA if it is missing, and renews it if it expires soon. Renewal
      * reuses the CA's key, so issued certificates verify against both the old and the new CA certificate. Issued
      * certificates therefore keep working while the new trust bundle is being distributed.
      */
     CertificateAuthority renewCa(String name) {
-        CredentialFiles files = files(name);
+        CredentialFiles files = new CredentialFiles(output, DIRECTORY + "/" + name + "/");
         Credential existing = files.loadIfPresent();
-        CertificateSpec spec = DevCerts.authoritySpec(name);
+        CertificateSpec spec = DevDirectory.authoritySpec(name);
         if (existing != null && CredentialFiles.matches(existing)) {
             if (CredentialFiles.isValidBeyondRenewalMargin(
                     existing.certificate().getNotAfter().toInstant(), clock)) {
@@ -55,27 +53,25 @@ record IssuerFiles(OutputDirectory output, Clock clock) {
         return issuer;
     }
 
-    TokenIssuer loadTokenIssuer(NamespaceName namespace) {
-        try {
-            return new TokenIssuer(namespace, PemText.key(output.readRequired(tokenFile(namespace))), clock);
-        } catch (GeneralSecurityException e) {
-            throw DevCertsException.damaged(output.path(tokenFile(namespace)), e);
-        }
-    }
-
-    TokenIssuer loadOrCreateTokenIssuer(NamespaceName namespace) {
+    TokenSigner loadOrCreateTokenSigner(NamespaceName namespace) {
         String file = tokenFile(namespace);
-        if (output.read(file) == null) {
-            output.writePrivate(file, PemText.of(Keys.generate().getPrivate()));
+        String pem = output.read(file);
+        if (pem == null) {
+            pem = PemText.of(Keys.generate().getPrivate());
+            output.writePrivate(file, pem);
         }
-        return loadTokenIssuer(namespace);
+        return new TokenSigner(parseKey(file, pem));
     }
 
-    private CredentialFiles files(String name) {
-        return new CredentialFiles(output, DIRECTORY + "/" + name + "/");
+    ECPrivateKey parseKey(String file, String pem) {
+        try {
+            return PemText.key(pem);
+        } catch (GeneralSecurityException e) {
+            throw DevCertsException.damaged(output.path(file), e);
+        }
     }
 
-    private static String tokenFile(NamespaceName namespace) {
+    static String tokenFile(NamespaceName namespace) {
         return DIRECTORY + "/" + namespace + "/token-key.pem";
     }
 }

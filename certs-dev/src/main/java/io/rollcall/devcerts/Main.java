@@ -77,9 +77,8 @@ public final class Main implements Callable<Integer> {
                 .setExpandAtFiles(false)
                 .registerConverter(NodeRange.class, Main::range)
                 .registerConverter(Path.class, Main::path)
-                .setParameterExceptionHandler((problem, args) -> {
-                    return fail(problem.getCommandLine(), problem.getMessage() + " (see --help)", BAD_ARGUMENTS);
-                })
+                .setParameterExceptionHandler((problem, args) ->
+                        fail(problem.getCommandLine(), problem.getMessage() + " (see --help)", BAD_ARGUMENTS))
                 .setExecutionExceptionHandler((problem, line, parsed) -> {
                     if (problem instanceof IllegalArgumentException) {
                         return fail(line, String.valueOf(problem.getMessage()), BAD_ARGUMENTS);
@@ -93,7 +92,7 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DevCerts certs = DevCerts.in(dir, clock);
+        DevDirectory certs = new DevDirectory(dir, clock);
         List<Path> written = certs.issue(namespaces.isEmpty() ? DEFAULT_RANGES : namespaces);
         PrintWriter out = command.commandLine().getOut();
         out.println(

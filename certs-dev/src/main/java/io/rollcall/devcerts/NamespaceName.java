@@ -44,11 +44,11 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
 
     /** Returns the {@code iss} claim of this namespace's tokens. */
     public String issuer() {
-        return "https://issuer." + DevCerts.TRUST_DOMAIN + "/" + value;
+        return "https://issuer." + DevDirectory.TRUST_DOMAIN + "/" + value;
     }
 
     private String spiffe(String path) {
-        return "spiffe://" + DevCerts.TRUST_DOMAIN + "/ns/" + value + "/" + path;
+        return "spiffe://" + DevDirectory.TRUST_DOMAIN + "/ns/" + value + "/" + path;
     }
 
     @Override

@@ -48,14 +48,6 @@ final class OutputDirectory {
         }
     }
 
-    String readRequired(String name) {
-        String text = read(name);
-        if (text == null) {
-            throw new DevCertsException(path(name) + " is missing: run scripts/dev-certs " + root);
-        }
-        return text;
-    }
-
     /** Writes a world-readable file. */
     void writePublic(String name, String text) {
         write(name, text, "rw-r--r--");

@@ -3,6 +3,7 @@ package io.rollcall.devcerts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.util.X509CertUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.Keys;
@@ -430,7 +431,11 @@ class DevCertsTest {
         String jwks = Files.readString(dir.resolve(namespace.name() + "/jwks.json"));
         JWTClaimsSet claims = Verifiers.token(jwks, credentials.token());
         assertThat(claims.getClaim("cnf"))
-                .isEqualTo(Map.of("x5t#S256", credentials.credential().thumbprint()));
+                .isEqualTo(Map.of(
+                        "x5t#S256",
+                        X509CertUtils.computeSHA256Thumbprint(
+                                        credentials.credential().certificate())
+                                .toString()));
         return claims;
     }
 

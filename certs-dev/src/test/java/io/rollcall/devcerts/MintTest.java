@@ -7,13 +7,13 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.util.X509CertUtils;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.CertificateSpec.KeyUse;
-import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.Keys;
 import java.nio.file.Path;
@@ -22,6 +22,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,8 +73,8 @@ class MintTest {
         X509Certificate certificate = certificate(alpha.nodeSpec(7)
                 .asAuthority(3)
                 .subject("CN=odd")
-                .keyUses(KeyUse.KEY_ENCIPHERMENT, KeyUse.KEY_AGREEMENT)
-                .purposes(Purpose.SERVER_AUTH)
+                .keyUses(KeyUsage.keyEncipherment, KeyUsage.keyAgreement)
+                .purposes(KeyPurposeId.id_kp_serverAuth)
                 .host("example.org"));
 
         assertThat(certificate.getBasicConstraints()).isEqualTo(3);
@@ -137,7 +139,7 @@ class MintTest {
         X509Certificate good = certificate(alpha.nodeSpec(7));
         X509Certificate revoked = certificate(alpha.nodeSpec(8));
         X509Certificate ca = alpha.issuer().authority();
-        String crl = alpha.issuer().revocationList(revoked);
+        String crl = TestCrls.of(alpha.issuer(), revoked);
 
         Verifiers.pathWithCrl(ca, clock.instant(), crl, good);
         assertThatThrownBy(() -> Verifiers.pathWithCrl(ca, clock.instant(), crl, revoked))
@@ -186,7 +188,11 @@ class MintTest {
 
         var claims = Verifiers.token(alpha.tokens().jwks(), token);
         assertThat(claims.getSubject()).isEqualTo(alpha.name().node(7));
-        assertThat(claims.getClaim("cnf")).isEqualTo(Map.of("x5t#S256", other.thumbprint()));
+        assertThat(claims.getClaim("cnf"))
+                .isEqualTo(Map.of(
+                        "x5t#S256",
+                        X509CertUtils.computeSHA256Thumbprint(other.certificate())
+                                .toString()));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.rollcall.server.admin;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
+import io.javalin.router.Endpoint;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.ClientLimits;
@@ -35,7 +36,6 @@ import io.rollcall.server.admin.actions.NodeActions;
 import io.rollcall.server.admin.api.AccountApi;
 import io.rollcall.server.admin.api.ApplyApi;
 import io.rollcall.server.admin.api.ConsoleJson;
-import io.rollcall.server.admin.api.DeletionApi;
 import io.rollcall.server.admin.api.EventApi;
 import io.rollcall.server.admin.api.GatewaysApi;
 import io.rollcall.server.admin.api.JoinTokenApi;
@@ -73,8 +73,10 @@ import io.rollcall.server.admin.signin.AuthFilter;
 import io.rollcall.server.admin.signin.ConsoleCallers;
 import io.rollcall.server.admin.signin.ConsoleOrigin;
 import io.rollcall.server.admin.signin.FailFastStore;
+import io.rollcall.server.admin.signin.FailureCounter;
 import io.rollcall.server.admin.signin.OidcSignInPage;
 import io.rollcall.server.admin.signin.Sessions;
+import io.rollcall.server.admin.signin.SignInLimiter;
 import io.rollcall.server.admin.signin.SignInPage;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
@@ -177,7 +179,7 @@ public final class AdminConsole implements AutoCloseable {
                 HttpVersion.HTTP_2);
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
-        accounts = Accounts.open(
+        accounts = new Accounts(
                 store, settings.get(Setting.DATA_DIR), https.host(), InitialPassword.of(settings), random, clock);
         reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
         reset.poll();
@@ -217,11 +219,13 @@ public final class AdminConsole implements AutoCloseable {
             new AuthFilter(sessions, tokenAuthenticator, facades, audit, origin, pathsWithoutSession(endpoints))
                     .register(config.routes);
             assets.register(config.routes);
-            new SignInPage(accounts, sessions, ticker, pages, audit, provider.isPresent()).register(config.routes);
+            new SignInPage(accounts, sessions, new SignInLimiter(ticker), pages, audit, provider.isPresent())
+                    .register(config.routes);
             provider.map(oidc ->
                             new OidcSignInPage(oidc, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
-            new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
+            new AccountPage(accounts, sessions, FailureCounter.forPasswords(ticker), pages, audit, actions)
+                    .register(config.routes);
             new AccountsPage(accountOperations, tokens, pages, clock).register(config.routes);
             new TokensPage(tokenOperations, pages, clock).register(config.routes);
             new OverviewPage(pages, clock).register(config.routes);
@@ -249,7 +253,6 @@ public final class AdminConsole implements AutoCloseable {
             new ManagedNamespaceApi(actions, clock).register(config.routes);
             new ApplyApi(actions).register(config.routes);
             new JoinTokenApi(actions, clock).register(config.routes);
-            new DeletionApi(actions).register(config.routes);
             new NodeApi(nodeActions).register(config.routes);
             new EventApi().register(config.routes);
             new SecurityApi().register(config.routes);
@@ -303,6 +306,11 @@ public final class AdminConsole implements AutoCloseable {
         return server.port();
     }
 
+    /** Returns all routes and filters, so that tests can check each of them. */
+    public Stream<Endpoint> endpoints() {
+        return server.unsafe.internalRouter.allHttpHandlers().stream().map(handler -> handler.endpoint);
+    }
+
     /** Returns the URL of the console's own port. It never has a wildcard address, which a browser cannot open. */
     public String url() {
         String host = settings.get(Setting.HOST);
@@ -317,22 +325,6 @@ public final class AdminConsole implements AutoCloseable {
      */
     String externalAddress(String publicHost) {
         return settings.get(Setting.CONSOLE_URL).map(URI::getAuthority).orElse(HostPort.text(publicHost, port()));
-    }
-
-    /** Returns the paths of all routes as registered, such as {@code /namespaces/{name}}. */
-    public Set<String> paths() {
-        return server.unsafe.internalRouter.allHttpHandlers().stream()
-                .map(handler -> handler.endpoint.path)
-                .collect(Collectors.toSet());
-    }
-
-    /** Returns the method and path of each route that handles requests, such as {@code POST /accounts}. */
-    public Set<String> routes() {
-        return server.unsafe.internalRouter.allHttpHandlers().stream()
-                .map(handler -> handler.endpoint)
-                .filter(endpoint -> endpoint.method.isHttpMethod())
-                .map(endpoint -> endpoint.method + " " + endpoint.path)
-                .collect(Collectors.toSet());
     }
 
     /**

@@ -145,7 +145,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 gateways.forwarding().noOwnerRetry(),
                 access.policies()::hasNoEnrolledKey,
                 clock);
-        facades = new AdminFacade.Factory(new Backend(
+        facades = AdminFacade.Factory.of(new Backend(
                 registry,
                 api.readiness,
                 gateways.cluster(),

@@ -29,7 +29,7 @@ class SharedAdministratorTest {
 
     private Accounts start(String gateway, Optional<InitialPassword> password) {
         try {
-            return Accounts.open(
+            return new Accounts(
                     store, dir.resolve(gateway), "localhost", password, new SecureRandom(), new TestClock());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -38,7 +38,7 @@ import java.util.function.BooleanSupplier;
  * <p>For flow control, the relay reads the next message from the sender only when the receiver is ready for that
  * message. When the gateway closes a stream, the client receives the same status and opens a new stream.
  */
-final class AdsRelay implements AutoCloseable {
+record AdsRelay(Server server, Runnable onClose) implements AutoCloseable {
     static final String SERVICE = "envoy.service.discovery.v3.AggregatedDiscoveryService";
     static final MethodDescriptor<byte[], byte[]> STREAM = MethodDescriptor.newBuilder(
                     new BytesMarshaller(), new BytesMarshaller())
@@ -53,14 +53,6 @@ final class AdsRelay implements AutoCloseable {
      * pings than the gateway does, because pings to the relay never leave the local machine.
      */
     private static final long MIN_KEEPALIVE_SECONDS = 5;
-
-    private final Server server;
-    private final Runnable onClose;
-
-    private AdsRelay(Server server, Runnable onClose) {
-        this.server = server;
-        this.onClose = onClose;
-    }
 
     /**
      * Notified when the gateway responds on a relayed stream or when a stream fails. The methods may be called on any

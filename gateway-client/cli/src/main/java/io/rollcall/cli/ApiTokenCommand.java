@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 /** The subcommands of {@code rollcall api-token}. */
 @Command(
         name = "api-token",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Manages API tokens, with which tenants and programs use the API.",
         subcommands = {ApiTokenCommand.Create.class, ApiTokenCommand.ListAll.class, ApiTokenCommand.Revoke.class},
         footer = "  rollcall api-token list")

@@ -9,7 +9,6 @@ import picocli.CommandLine.Option;
 /** The subcommands of {@code rollcall cluster}. */
 @Command(
         name = "cluster",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Shows and corrects a cluster's leader, and resets the cluster.",
         subcommands = {
             LeaderCommand.class,

@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 /** The subcommands of {@code rollcall join-token}. */
 @Command(
         name = "join-token",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Manages join tokens, with which nodes enroll.",
         subcommands = {JoinTokenCommand.Create.class, JoinTokenCommand.ListAll.class, JoinTokenCommand.Revoke.class},
         footer = "  rollcall join-token create alpha")

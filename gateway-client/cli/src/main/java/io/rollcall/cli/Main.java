@@ -134,6 +134,7 @@ public final class Main {
             command.getCommandSpec()
                     .mixinStandardHelpOptions(true)
                     .usageMessage()
+                    .synopsisSubcommandLabel(help.synopsisSubcommandLabel())
                     .footerHeading("%nExamples:%n")
                     .exitCodeListHeading(help.exitCodeListHeading())
                     .exitCodeList(help.exitCodeList());

@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 /** The subcommands of {@code rollcall namespace}. */
 @Command(
         name = "namespace",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Manages namespaces.",
         subcommands = {
             NamespaceCommand.Create.class,

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -72,16 +73,11 @@ final class NamespaceOptions {
     /** Returns the API's fields for the options that were given. */
     Map<String, @Nullable Object> fields() {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        settings.forEach((name, value) -> fields.put(field(name), value));
-        if (lifetime != null) {
-            fields.put("credential_lifetime", lifetime);
-        }
-        if (discovery != null) {
-            fields.put("discovery_credentials", discovery);
-        }
-        if (bootstrapPolicy != null) {
-            fields.put("bootstrap_policy", bootstrapPolicy);
-        }
+        fields.put("credential_lifetime", lifetime);
+        fields.put("discovery_credentials", discovery);
+        fields.put("bootstrap_policy", bootstrapPolicy);
+        fields.values().removeIf(Objects::isNull);
+        settings.forEach((name, value) -> fields.putIfAbsent(field(name), value));
         if (kubernetes != null) {
             fields.put("kubernetes", kubernetes.equals("none") ? null : rule(kubernetes));
         }

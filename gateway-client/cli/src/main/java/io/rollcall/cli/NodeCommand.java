@@ -8,7 +8,6 @@ import picocli.CommandLine.Parameters;
 /** The subcommands of {@code rollcall node}. */
 @Command(
         name = "node",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Lists, watches, evicts, revokes and removes nodes.",
         subcommands = {
             NodeListCommand.class,

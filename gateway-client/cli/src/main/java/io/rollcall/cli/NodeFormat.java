@@ -17,16 +17,13 @@ import org.jspecify.annotations.Nullable;
  *   output:   10.0.0.7 node-7.example.org
  * </pre>
  */
-final class NodeFormat {
+record NodeFormat(String format) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
     private static final List<String> NAMES = List.of("node_id", "host", "port", "address", "state");
     private static final String METADATA_PREFIX = "metadata.";
 
-    private final String format;
-
     /** @throws IllegalArgumentException if the format contains an unknown placeholder */
-    NodeFormat(String format) {
-        this.format = format;
+    NodeFormat {
         Matcher matcher = PLACEHOLDER.matcher(format);
         while (matcher.find()) {
             if (!NAMES.contains(matcher.group(1)) && !matcher.group(1).startsWith(METADATA_PREFIX)) {

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "volume",
-        synopsisSubcommandLabel = "COMMAND",
         description = {
             "Recovers a supervised cluster after a disaster.",
             "Run these commands on a member's machine, as the user of its service, while that service is stopped."

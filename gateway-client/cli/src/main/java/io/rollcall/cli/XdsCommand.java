@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 /** The subcommands of {@code rollcall xds}. */
 @Command(
         name = "xds",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Connects xDS clients, and shows which nodes they receive.",
         subcommands = {XdsStatusCommand.class, XdsBootstrapCommand.class, XdsRelayCommand.class},
         footer = "  rollcall xds status --credentials reader")

@@ -16,19 +16,11 @@ import java.util.Objects;
  * valid for 30 days, but never beyond the expiry of the CA. The default validity period starts one minute in the past
  * to allow for clock skew. Thread-safe.
  */
-public final class CertificateAuthority {
+public record CertificateAuthority(Credential credential, Clock clock) {
     /** The default lifetime of certificates. */
     public static final Duration LIFETIME = Duration.ofDays(30);
 
     private static final Duration BACKDATE = Duration.ofMinutes(1);
-
-    private final Credential authority;
-    private final Clock clock;
-
-    public CertificateAuthority(Credential authority, Clock clock) {
-        this.authority = authority;
-        this.clock = clock;
-    }
 
     /** Creates a self-signed CA. The spec usually comes from {@link CertificateSpec#authority}. */
     public static CertificateAuthority selfSigned(CertificateSpec spec, Clock clock) {
@@ -40,7 +32,7 @@ public final class CertificateAuthority {
 
     /** Returns the CA's own certificate, which is the certificate to put in a trust bundle. */
     public X509Certificate authority() {
-        return authority.certificate();
+        return credential.certificate();
     }
 
     /** Issues a certificate for {@code spec}. Generates a new key pair unless the spec provides one. */
@@ -52,7 +44,7 @@ public final class CertificateAuthority {
     /** Issues a certificate for a public key whose private key stays with its holder. */
     public X509Certificate certify(CertificateSpec spec, PublicKey key) {
         Instant maxExpiry = authority().getNotAfter().toInstant();
-        return sign(X509Builder.of(authority), spec, key, now(clock), maxExpiry);
+        return sign(X509Builder.of(credential), spec, key, now(clock), maxExpiry);
     }
 
     /** @param maxExpiry limits the default lifetime, but not a validity that the specification sets */
@@ -61,29 +53,6 @@ public final class CertificateAuthority {
         Instant defaultExpiry = Collections.min(List.of(now.plus(LIFETIME), maxExpiry));
         Instant notBefore = Objects.requireNonNullElse(spec.notBefore, now.minus(BACKDATE));
         return issuer.sign(spec, key, notBefore, Objects.requireNonNullElse(spec.notAfter, defaultExpiry));
-    }
-
-    /**
-     * Returns a PEM-encoded certificate revocation list (CRL) that revokes the given certificates as of now. The CRL's
-     * {@code nextUpdate} field is set to the expiry time of the CA.
-     */
-    public String revocationList(X509Certificate... revoked) {
-        return X509Builder.of(authority)
-                .revoke(now(clock), authority().getNotAfter().toInstant(), null, revoked);
-    }
-
-    /** Like {@link #revocationList(X509Certificate...)}, but also sets the CRL number. */
-    public String numberedRevocationList(long number, X509Certificate... revoked) {
-        return X509Builder.of(authority)
-                .revoke(now(clock), authority().getNotAfter().toInstant(), number, revoked);
-    }
-
-    /**
-     * Returns the CA's own certificate and private key. A test can use them, for example, to present a CA certificate
-     * as a client certificate.
-     */
-    public Credential credential() {
-        return authority;
     }
 
     /** Returns the current time truncated to seconds, which is the precision of certificates and tokens. */

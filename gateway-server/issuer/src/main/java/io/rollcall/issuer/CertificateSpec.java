@@ -3,13 +3,13 @@ package io.rollcall.issuer;
 import java.security.KeyPair;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.jspecify.annotations.Nullable;
 
@@ -19,32 +19,6 @@ import org.jspecify.annotations.Nullable;
  * gateway must refuse.
  */
 public final class CertificateSpec {
-    /** The supported key usage bits (RFC 5280 §4.2.1.3). */
-    public enum KeyUse {
-        DIGITAL_SIGNATURE(KeyUsage.digitalSignature),
-        KEY_ENCIPHERMENT(KeyUsage.keyEncipherment),
-        KEY_AGREEMENT(KeyUsage.keyAgreement),
-        KEY_CERT_SIGN(KeyUsage.keyCertSign),
-        CRL_SIGN(KeyUsage.cRLSign);
-
-        final int bit;
-
-        KeyUse(int bit) {
-            this.bit = bit;
-        }
-    }
-
-    /** Extended key usage (RFC 5280 §4.2.1.12). */
-    public enum Purpose {
-        CLIENT_AUTH("1.3.6.1.5.5.7.3.2"),
-        SERVER_AUTH("1.3.6.1.5.5.7.3.1");
-
-        final String oid;
-
-        Purpose(String oid) {
-            this.oid = oid;
-        }
-    }
 
     String subject;
     List<GeneralName> names = List.of();
@@ -52,8 +26,8 @@ public final class CertificateSpec {
     @Nullable
     Integer pathLength = null;
 
-    Set<KeyUse> keyUses = Set.of(KeyUse.DIGITAL_SIGNATURE);
-    Set<Purpose> purposes = Set.of();
+    int keyUses = KeyUsage.digitalSignature;
+    List<KeyPurposeId> purposes = List.of();
 
     @Nullable
     Instant notBefore = null;
@@ -67,7 +41,6 @@ public final class CertificateSpec {
     @Nullable
     String signature = null;
 
-    List<String> permittedUris = List.of();
     boolean hasKeyIdentifiers = true;
     List<Extension> extensions = List.of();
 
@@ -80,19 +53,21 @@ public final class CertificateSpec {
      * subject alternative name.
      */
     public static CertificateSpec client(String subject, String uri) {
-        return new CertificateSpec(subject).purposes(Purpose.CLIENT_AUTH).uri(uri);
+        return new CertificateSpec(subject)
+                .purposes(KeyPurposeId.id_kp_clientAuth)
+                .uri(uri);
     }
 
     /** Returns the spec of a server certificate for localhost, 127.0.0.1 and ::1. */
     public static CertificateSpec server(String subject) {
-        CertificateSpec leaf = new CertificateSpec(subject).purposes(Purpose.SERVER_AUTH);
+        CertificateSpec leaf = new CertificateSpec(subject).purposes(KeyPurposeId.id_kp_serverAuth);
         return leaf.host("localhost").address("127.0.0.1").address("::1");
     }
 
     /** Returns a spec for a CA certificate that may sign only leaf certificates. */
     public static CertificateSpec authority(String subject) {
         return new CertificateSpec(subject)
-                .keyUses(KeyUse.KEY_CERT_SIGN, KeyUse.CRL_SIGN)
+                .keyUses(KeyUsage.keyCertSign, KeyUsage.cRLSign)
                 .asAuthority(0);
     }
 
@@ -101,7 +76,7 @@ public final class CertificateSpec {
      * cannot check a URI, and its top-level domain is reserved for private use.
      */
     public CertificateSpec asPeer(String namespace, int nodeId) {
-        return purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH)
+        return purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth)
                 .host("node-" + nodeId + "." + namespace + ".rollcall.internal");
     }
 
@@ -143,14 +118,14 @@ public final class CertificateSpec {
         return with(copy -> copy.pathLength = pathLength);
     }
 
-    /** Replaces the key usages. Without arguments, the extension is omitted. */
-    public CertificateSpec keyUses(KeyUse... uses) {
-        return with(copy -> copy.keyUses = Set.of(uses));
+    /** Replaces the key usages, which are constants of {@link KeyUsage}. Without arguments, the extension is omitted. */
+    public CertificateSpec keyUses(int... uses) {
+        return with(copy -> copy.keyUses = IntStream.of(uses).reduce(0, (a, b) -> a | b));
     }
 
     /** Replaces the extended key usages. Without arguments, the extension is omitted. */
-    public CertificateSpec purposes(Purpose... purposes) {
-        return with(copy -> copy.purposes = Set.of(purposes));
+    public CertificateSpec purposes(KeyPurposeId... purposes) {
+        return with(copy -> copy.purposes = List.of(purposes));
     }
 
     /**
@@ -177,23 +152,13 @@ public final class CertificateSpec {
         return with(copy -> copy.signature = algorithm);
     }
 
-    /**
-     * Adds a name constraint to a CA certificate, so that the CA may issue certificates only for URIs with one of the
-     * given hosts. A host with a leading dot, such as {@code .example.org}, permits all subdomains (RFC 5280
-     * §4.2.1.10).
-     */
-    public CertificateSpec permittedUris(String... hosts) {
-        return with(copy -> copy.permittedUris = List.of(hosts));
-    }
-
     /** Omits the subject and authority key identifiers, so that the issuer can be found only by its name. */
     public CertificateSpec withoutKeyIdentifiers() {
         return with(copy -> copy.hasKeyIdentifiers = false);
     }
 
-    /** Adds a non-critical extension with the given DER-encoded value. */
-    public CertificateSpec extension(String oid, byte[] value) {
-        Extension added = new Extension(new ASN1ObjectIdentifier(oid), false, value);
+    /** Adds an extension for which this class has no method, such as name constraints. */
+    public CertificateSpec extension(Extension added) {
         return with(copy -> copy.extensions =
                 Stream.concat(extensions.stream(), Stream.of(added)).toList());
     }
@@ -214,7 +179,6 @@ public final class CertificateSpec {
         copy.notAfter = notAfter;
         copy.keys = keys;
         copy.signature = signature;
-        copy.permittedUris = permittedUris;
         copy.hasKeyIdentifiers = hasKeyIdentifiers;
         copy.extensions = extensions;
         change.accept(copy);

@@ -9,11 +9,15 @@ import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.KeyUse;
+import com.nimbusds.jose.util.X509CertUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
+import java.time.Instant;
+import java.util.Date;
 import java.util.Map;
+import java.util.UUID;
 
 /** Signs JSON Web Tokens (RFC 7519) with ES256. The key ID is the key's JWK thumbprint (RFC 7638). Thread-safe. */
 public final class TokenSigner {
@@ -36,7 +40,8 @@ public final class TokenSigner {
 
     /** Returns the value of the {@code cnf} claim that binds a token to a certificate (RFC 8705 §3.1). */
     public static Map<String, Object> confirmation(X509Certificate certificate) {
-        return Map.of("x5t#S256", Credential.thumbprint(certificate));
+        return Map.of(
+                "x5t#S256", X509CertUtils.computeSHA256Thumbprint(certificate).toString());
     }
 
     /** Returns the key that verifies the tokens, with its key ID. */
@@ -44,13 +49,18 @@ public final class TokenSigner {
         return publicKey;
     }
 
-    /** Returns the underlying signer, for a token that needs a header of its own. */
-    public JWSSigner signer() {
-        return signer;
-    }
-
-    /** Returns the compact serialization of a token with these claims. */
-    public String sign(JWTClaimsSet claims) {
+    /** Returns a JWT that is bound to the certificate (RFC 8705 §3). Times are truncated to seconds. */
+    public String sign(
+            String issuer, String subject, String audience, X509Certificate certificate, Instant now, Instant expiry) {
+        JWTClaimsSet claims = new JWTClaimsSet.Builder()
+                .issuer(issuer)
+                .subject(subject)
+                .audience(audience)
+                .issueTime(Date.from(now))
+                .expirationTime(Date.from(expiry))
+                .jwtID(UUID.randomUUID().toString())
+                .claim("cnf", confirmation(certificate))
+                .build();
         JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256)
                 .type(JOSEObjectType.JWT)
                 .keyID(publicKey.getKeyID())

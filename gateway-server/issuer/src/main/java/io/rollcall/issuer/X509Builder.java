@@ -1,6 +1,5 @@
 package io.rollcall.issuer;
 
-import io.rollcall.pem.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -13,19 +12,12 @@ import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Date;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.CRLNumber;
-import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.asn1.x509.NameConstraints;
-import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
@@ -40,17 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Builds and signs X.509 certificates and revocation lists (RFC 5280). By default, the signature algorithm is chosen to
  * match the type of the issuer's key.
  */
-final class X509Builder {
+record X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
     private static final SecureRandom RANDOM = new SecureRandom();
-    private final X500Name issuer;
-    private final PublicKey issuerKey;
-    private final PrivateKey key;
-
-    private X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
-        this.issuer = issuer;
-        this.issuerKey = issuerKey;
-        this.key = key;
-    }
 
     static X509Builder of(Credential authority) {
         X509Certificate certificate = authority.certificate();
@@ -75,26 +58,6 @@ final class X509Builder {
         }
     }
 
-    /** Returns a PEM-encoded CRL. It has no CRL number extension if {@code number} is null. */
-    String revoke(Instant now, Instant nextUpdate, @Nullable Long number, X509Certificate... revoked) {
-        X509v2CRLBuilder builder = new X509v2CRLBuilder(issuer, Date.from(now));
-        builder.setNextUpdate(Date.from(nextUpdate));
-        for (X509Certificate certificate : revoked) {
-            builder.addCRLEntry(certificate.getSerialNumber(), Date.from(now), CRLReason.unspecified);
-        }
-        try {
-            JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
-            builder.addExtension(
-                    Extension.authorityKeyIdentifier, false, identifiers.createAuthorityKeyIdentifier(issuerKey));
-            if (number != null) {
-                builder.addExtension(Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(number)));
-            }
-            return Pem.format("X509 CRL", builder.build(signer(null)).getEncoded());
-        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalArgumentException("Cannot create the CRL: " + e.getMessage(), e);
-        }
-    }
-
     private void addExtensions(X509v3CertificateBuilder builder, CertificateSpec spec, PublicKey subjectKey)
             throws IOException, GeneralSecurityException {
         JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
@@ -110,28 +73,16 @@ final class X509Builder {
         for (Extension extension : spec.extensions) {
             builder.addExtension(extension);
         }
-        if (!spec.keyUses.isEmpty()) {
-            int bits = spec.keyUses.stream().mapToInt(use -> use.bit).reduce(0, (a, b) -> a | b);
-            builder.addExtension(Extension.keyUsage, true, new KeyUsage(bits));
+        if (spec.keyUses != 0) {
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(spec.keyUses));
         }
         if (!spec.purposes.isEmpty()) {
-            KeyPurposeId[] ids = spec.purposes.stream()
-                    .map(purpose -> KeyPurposeId.getInstance(new ASN1ObjectIdentifier(purpose.oid)))
-                    .toArray(KeyPurposeId[]::new);
+            KeyPurposeId[] ids = spec.purposes.toArray(KeyPurposeId[]::new);
             builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(ids));
-        }
-        if (!spec.permittedUris.isEmpty()) {
-            builder.addExtension(Extension.nameConstraints, true, new NameConstraints(permittedSubtrees(spec), null));
         }
         if (!spec.names.isEmpty()) {
             builder.addExtension(Extension.subjectAlternativeName, false, spec.alternativeNames());
         }
-    }
-
-    private static GeneralSubtree[] permittedSubtrees(CertificateSpec spec) {
-        return spec.permittedUris.stream()
-                .map(host -> new GeneralSubtree(new GeneralName(GeneralName.uniformResourceIdentifier, host)))
-                .toArray(GeneralSubtree[]::new);
     }
 
     private ContentSigner signer(@Nullable String requested) throws OperatorCreationException {

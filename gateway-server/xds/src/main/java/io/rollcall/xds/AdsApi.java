@@ -1,5 +1,7 @@
 package io.rollcall.xds;
 
+import static io.grpc.stub.ServerCalls.asyncBidiStreamingCall;
+
 import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.grpc.ServerServiceDefinition;
@@ -22,8 +24,10 @@ record AdsApi(XdsContext context) implements XdsApi {
 
     @Override
     public List<ServerServiceDefinition> services() {
-        return List.of(EncodedReplies.of(AggregatedDiscoveryServiceGrpc.getServiceDescriptor())
-                .bidiStream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(), this::open)
+        return List.of(new EncodedReplies(AggregatedDiscoveryServiceGrpc.getServiceDescriptor())
+                .encoded(
+                        AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
+                        asyncBidiStreamingCall(this::open))
                 .build());
     }
 

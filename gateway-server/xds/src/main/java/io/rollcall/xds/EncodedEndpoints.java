@@ -19,7 +19,7 @@ import java.util.SortedMap;
  *
  * <p>This class is immutable.
  */
-final class EncodedEndpoints {
+record EncodedEndpoints(List<EncodedResource> shards, SortedMap<NodeId, String> excludedNodes, boolean isEmpty) {
     /**
      * The maximum size in bytes of one shard of an endpoint list. The limit is below 4 MiB because gRPC clients reject
      * larger messages by default.
@@ -32,22 +32,13 @@ final class EncodedEndpoints {
      */
     static final int MAX_SHARDS = 1 << 10;
 
-    private final List<EncodedResource> shards;
-    private final SortedMap<NodeId, String> excludedNodes;
-    private final boolean isEmpty;
-
-    private EncodedEndpoints(List<EncodedResource> shards, Endpoints endpoints) {
-        this.shards = shards;
-        this.excludedNodes = endpoints.excludedNodes();
-        this.isEmpty = endpoints.endpoints().isEmpty();
-    }
-
     static EncodedEndpoints of(String service, Endpoints endpoints, int maxBytes) {
         List<EncodedResource> shards = shards(service, endpoints.endpoints(), 1);
         while (shards.size() < MAX_SHARDS && shards.stream().anyMatch(shard -> shard.size() > maxBytes)) {
             shards = shards(service, endpoints.endpoints(), 2 * shards.size());
         }
-        return new EncodedEndpoints(shards, endpoints);
+        return new EncodedEndpoints(
+                shards, endpoints.excludedNodes(), endpoints.endpoints().isEmpty());
     }
 
     private static List<EncodedResource> shards(String service, List<Endpoint> endpoints, int count) {
@@ -82,17 +73,5 @@ final class EncodedEndpoints {
      */
     EncodedResource shardFor(int clientHash) {
         return shards.get(shardIndex(clientHash, shards.size()));
-    }
-
-    int shards() {
-        return shards.size();
-    }
-
-    boolean isEmpty() {
-        return isEmpty;
-    }
-
-    SortedMap<NodeId, String> excludedNodes() {
-        return excludedNodes;
     }
 }

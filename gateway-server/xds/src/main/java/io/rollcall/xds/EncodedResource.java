@@ -1,12 +1,11 @@
 package io.rollcall.xds;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
 import io.rollcall.server.api.registry.EncodedEntries;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -48,11 +47,7 @@ final class EncodedResource {
     }
 
     private static String hash(byte[] content) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content), 0, VERSION_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-        }
+        return HexFormat.of().formatHex(Hashing.sha256().hashBytes(content).asBytes(), 0, VERSION_BYTES);
     }
 
     String version() {

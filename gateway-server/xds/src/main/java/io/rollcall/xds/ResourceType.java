@@ -9,19 +9,17 @@ import java.util.Optional;
  * resources that refer to them (see "Eventual consistency considerations" in the xDS protocol documentation).
  */
 enum ResourceType {
-    CLUSTERS("envoy.config.cluster.v3.Cluster", true),
-    ENDPOINTS("envoy.config.endpoint.v3.ClusterLoadAssignment", false),
-    LISTENERS("envoy.config.listener.v3.Listener", true),
-    ROUTES("envoy.config.route.v3.RouteConfiguration", false);
+    CLUSTERS("envoy.config.cluster.v3.Cluster"),
+    ENDPOINTS("envoy.config.endpoint.v3.ClusterLoadAssignment"),
+    LISTENERS("envoy.config.listener.v3.Listener"),
+    ROUTES("envoy.config.route.v3.RouteConfiguration");
 
     private static final String PREFIX = "type.googleapis.com/";
 
     private final String url;
-    private final boolean requiresFullState;
 
-    ResourceType(String messageType, boolean requiresFullState) {
+    ResourceType(String messageType) {
         this.url = PREFIX + messageType;
-        this.requiresFullState = requiresFullState;
     }
 
     /** Returns the type with the given URL, or empty if the gateway has no resources of that type. */
@@ -43,6 +41,6 @@ enum ResourceType {
      * counts as deleted.
      */
     boolean requiresFullState() {
-        return requiresFullState;
+        return this == CLUSTERS || this == LISTENERS;
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.xds;
 
+import com.google.common.base.Suppliers;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceState;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +67,7 @@ final class Resources {
      */
     private final Map<String, EncodedEndpoints> services = new ConcurrentHashMap<>();
 
-    private volatile @Nullable Map<String, List<Node>> byCapability;
+    private final Supplier<Map<String, List<Node>>> byCapability = Suppliers.memoize(this::indexByCapability);
 
     /** @param encodingTime accumulates the time spent encoding endpoints */
     Resources(NamespaceState state, EncodingTime encodingTime) {
@@ -129,7 +131,7 @@ final class Resources {
     /** Returns the names of all services that have nodes. */
     List<String> services() {
         List<String> names = new ArrayList<>(List.of(ALL, LEADER));
-        byCapability().keySet().forEach(capability -> names.add(serviceName(capability)));
+        byCapability.get().keySet().forEach(capability -> names.add(serviceName(capability)));
         names.removeIf(name -> nodes(name).isEmpty());
         return names;
     }
@@ -174,7 +176,7 @@ final class Resources {
         return switch (service) {
             case ALL -> state.readyNodes().toList();
             case LEADER -> state.leaderNode().stream().toList();
-            default -> byCapability().getOrDefault(withoutPrefix(service), List.of());
+            default -> byCapability.get().getOrDefault(withoutPrefix(service), List.of());
         };
     }
 
@@ -182,18 +184,12 @@ final class Resources {
         return service.startsWith(CAPABILITY_PREFIX) ? service.substring(CAPABILITY_PREFIX.length()) : service;
     }
 
-    private Map<String, List<Node>> byCapability() {
-        Map<String, List<Node>> cached = byCapability;
-        if (cached == null) {
-            Map<String, List<Node>> index = new HashMap<>();
-            state.readyNodes().forEach(node -> node.details().capabilities().stream()
-                    .distinct()
-                    .forEach(capability -> index.computeIfAbsent(capability, name -> new ArrayList<>())
-                            .add(node)));
-            cached = index;
-            // Several threads may build the index concurrently. That is harmless, because they all build equal maps.
-            byCapability = index;
-        }
-        return cached;
+    private Map<String, List<Node>> indexByCapability() {
+        Map<String, List<Node>> index = new HashMap<>();
+        state.readyNodes().forEach(node -> node.details().capabilities().stream()
+                .distinct()
+                .forEach(capability -> index.computeIfAbsent(capability, name -> new ArrayList<>())
+                        .add(node)));
+        return index;
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.xds;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.primitives.Longs;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import java.time.Duration;
@@ -82,8 +83,9 @@ final class SharedResources {
 
     private long nanosUntilRefresh() {
         long encodingNanos = encodingTime.nanos() - encodingNanosAtRefresh;
-        long interval = Math.min(
-                Math.max(ENCODING_TIME_MULTIPLIER * encodingNanos, MIN_REFRESH_INTERVAL.toNanos()),
+        long interval = Longs.constrainToRange(
+                ENCODING_TIME_MULTIPLIER * encodingNanos,
+                MIN_REFRESH_INTERVAL.toNanos(),
                 MAX_REFRESH_INTERVAL.toNanos());
         return refreshedAt + interval - ticker.read();
     }

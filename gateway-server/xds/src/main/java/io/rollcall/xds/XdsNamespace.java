@@ -58,7 +58,7 @@ final class XdsNamespace {
     void rejected(Nack nack) {
         nacks.increment();
         lastNack = nack;
-        context.nacks().rejected(nack);
+        context.nacks().accept(nack);
     }
 
     XdsStatus status() {

@@ -259,7 +259,9 @@ class ResourcesTest {
         int tooSmallForOneNode = 1;
         Endpoints endpoints =
                 Endpoints.of("raft", namespace.join(1).state().liveNodes().toList());
-        assertThat(EncodedEndpoints.of("raft", endpoints, tooSmallForOneNode).shards())
+        assertThat(EncodedEndpoints.of("raft", endpoints, tooSmallForOneNode)
+                        .shards()
+                        .size())
                 .isEqualTo(EncodedEndpoints.MAX_SHARDS);
     }
 

@@ -6,6 +6,7 @@ import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.Conflicts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -36,23 +38,11 @@ public final class Accounts {
     /** The pattern for valid user names. It allows an email address to be used as a name. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@+-]{0,63}");
 
-    /** The number of times that an administrator's change is attempted while the user keeps changing the password. */
-    private static final int MAX_EDIT_ATTEMPTS = 5;
-
     private final StoredRecords<Account> accounts;
     private final SecureRandom random;
     private final Clock clock;
     private final PasswordHasher hasher;
     private final FirstAdministrator firstAdministrator;
-
-    private Accounts(
-            StoredRecords<Account> accounts, SecureRandom random, Clock clock, FirstAdministrator firstAdministrator) {
-        this.accounts = accounts;
-        this.random = random;
-        this.clock = clock;
-        this.hasher = new PasswordHasher(random);
-        this.firstAdministrator = firstAdministrator;
-    }
 
     /**
      * Loads the accounts, and creates the first administrator if there are none.
@@ -62,7 +52,7 @@ public final class Accounts {
      * @param initialPassword the first administrator's password, or empty to generate a one-time password
      * @throws IOException if the store or the files are inaccessible or corrupt
      */
-    public static Accounts open(
+    public Accounts(
             RecordStore store,
             Path dataDir,
             String host,
@@ -70,15 +60,16 @@ public final class Accounts {
             SecureRandom random,
             Clock clock)
             throws IOException {
-        FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir, host, initialPassword);
-        StoredRecords<Account> accounts = new StoredRecords<>(
+        this.random = random;
+        this.clock = clock;
+        hasher = new PasswordHasher(random);
+        firstAdministrator = new FirstAdministrator(dataDir, host, initialPassword);
+        accounts = new StoredRecords<>(
                 store,
                 RecordStore.Kind.ACCOUNT,
                 Account.class,
                 (account, before, after) -> firstAdministrator.accountChanged(account));
-        Accounts opened = new Accounts(accounts, random, clock, firstAdministrator);
-        firstAdministrator.prepare(opened, random);
-        return opened;
+        firstAdministrator.prepare(this, random);
     }
 
     /** Returns whether a password that a user has chosen is neither too short nor too long. */
@@ -220,18 +211,13 @@ public final class Accounts {
         return isManager(account) && otherManager(account).isEmpty();
     }
 
-    /** Computes an account's replacement, or null to remove the account. */
-    private interface Edit {
-        @Nullable
-        Account apply(Account old);
-    }
-
     /**
      * Applies an administrator's change, unless another administrator has changed the account since {@code seen} was
      * read. If only the user's password has changed, the change is applied to the latest record.
      */
-    private void edit(Account seen, Edit edit, List<Change> conditions) throws IOException {
-        for (int attempt = 1; ; attempt++) {
+    private void edit(Account seen, Function<Account, @Nullable Account> edit, List<Change> conditions)
+            throws IOException {
+        Conflicts.retry(() -> {
             Account old = find(seen.name())
                     .filter(found -> found.editVersion().equals(seen.editVersion()))
                     .orElseThrow(WriteConflictException::new);
@@ -242,15 +228,9 @@ public final class Accounts {
                 Account remaining = otherManager(old).orElseThrow(WriteConflictException::new);
                 required.add(accounts.condition(remaining.name(), Accounts::isManager));
             }
-            try {
-                accounts.replace(old.name(), old, changed, required);
-                return;
-            } catch (WriteConflictException e) {
-                if (attempt == MAX_EDIT_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+            accounts.replace(old.name(), old, changed, required);
+            return old;
+        });
     }
 
     /** Returns an account with a new version, which invalidates the account's sessions and open edit forms. */

@@ -46,8 +46,7 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
         try {
             showIssued(ctx, operations.add(ctx, name, fields.toAccess()));
         } catch (IllegalArgumentException e) {
-            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            showList(ctx, null, name, fields, String.valueOf(e.getMessage()));
+            showList(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), null, name, fields, String.valueOf(e.getMessage()));
         }
     }
 
@@ -62,8 +61,7 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
             operations.changeAccess(ctx, account, fields.toAccess());
             ctx.redirect(PATH, HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
-            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            showAccount(ctx, account, fields, String.valueOf(e.getMessage()));
+            showAccount(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), account, fields, String.valueOf(e.getMessage()));
         }
     }
 

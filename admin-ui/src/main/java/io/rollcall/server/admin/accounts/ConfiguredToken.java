@@ -46,15 +46,12 @@ public final class ConfiguredToken {
         try {
             tokens.importToken(fingerprint, new ApiToken(name, access, CREATOR, now, now.plus(LIFETIME)));
             log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
-        } catch (WriteConflictException e) {
+        } catch (IOException e) {
             audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);
-            if (!tokens.wasImported(fingerprint)) {
+            if (!(e instanceof WriteConflictException) || !tokens.wasImported(fingerprint)) {
                 throw e;
             }
             log.info("Another gateway has just imported the API token {}", name);
-        } catch (IOException e) {
-            audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);
-            throw e;
         }
     }
 }

@@ -32,16 +32,16 @@ public record TokensPage(TokenOperations operations, Pages pages, Clock clock) {
         String lifetime = Parameters.formValue(ctx, "lifetime");
         AccessFields fields = AccessFields.from(ctx);
         try {
-            show(
-                    ctx,
-                    operations.create(ctx, name, fields.toAccess(), Durations.parse(lifetime)),
-                    "",
-                    DEFAULT_LIFETIME,
-                    AccessFields.DEFAULTS,
-                    "");
+            IssuedSecret issued = operations.create(ctx, name, fields.toAccess(), Durations.parse(lifetime));
+            show(ctx, issued, "", DEFAULT_LIFETIME, AccessFields.DEFAULTS, "");
         } catch (IllegalArgumentException e) {
-            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            show(ctx, null, name, lifetime, fields, String.valueOf(e.getMessage()));
+            show(
+                    ctx.status(HttpStatus.UNPROCESSABLE_CONTENT),
+                    null,
+                    name,
+                    lifetime,
+                    fields,
+                    String.valueOf(e.getMessage()));
         }
     }
 

@@ -9,8 +9,8 @@ import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Reasons;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.util.Optional;
 
 /**
@@ -37,11 +37,6 @@ public record ActionPage(Pages pages, AuditedActions actions) {
                 new ActionModel(form, csrf, concernsNamespace, reason, refusal));
     }
 
-    /** Responds with 403, and records the refusal, unless the user has the operation's role. */
-    void requireRole(Context ctx, Operation<?> operation) {
-        actions.requireRole(ctx, operation);
-    }
-
     /** Checks the user's role, the reason and the version of a submitted form, and performs the operation. */
     void execute(Context ctx, ActionForm form, Operation<?> operation) {
         actions.requireRole(ctx, operation);
@@ -49,7 +44,7 @@ public record ActionPage(Pages pages, AuditedActions actions) {
     }
 
     interface Change {
-        void apply(String reason) throws ActionRefusedException;
+        void apply(String reason) throws ChangeRefusedException;
     }
 
     /** Like {@link #execute}, for a change that consists of several operations. */
@@ -67,7 +62,7 @@ public record ActionPage(Pages pages, AuditedActions actions) {
         try {
             change.apply(reason);
             ctx.redirect(form.returnPath(), HttpStatus.SEE_OTHER);
-        } catch (ActionRefusedException e) {
+        } catch (ChangeRefusedException e) {
             show(ctx.status(HttpStatus.CONFLICT), form, reason, String.valueOf(e.getMessage()));
         }
     }

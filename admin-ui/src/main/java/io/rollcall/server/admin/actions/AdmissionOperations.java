@@ -4,12 +4,12 @@ import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.AdmissionFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.CertificateBlock;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.MemberCertificate;
 
 /** The operations of {@link AdmissionFacade}, which block certificates. */
@@ -29,10 +29,10 @@ public final class AdmissionOperations {
     }
 
     private static void requireFileBased(AdminFacade gateway, MemberCertificate certificate)
-            throws ActionRefusedException {
+            throws ChangeRefusedException {
         String namespace = certificate.namespace();
         if (gateway.enrollment().namespace(namespace).isPresent()) {
-            throw new ActionRefusedException("Nothing was changed: " + namespace + " is a managed namespace, where the"
+            throw new ChangeRefusedException(namespace + " is a managed namespace, where the"
                     + " next renewal would replace a blocked certificate. Revoke the identity instead, on the"
                     + " namespace's Nodes tab or with 'rollcall node revoke " + namespace + " "
                     + certificate.member().substring(namespace.length() + 1) + "'.");

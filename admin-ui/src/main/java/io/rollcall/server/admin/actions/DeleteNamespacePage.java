@@ -19,7 +19,7 @@ public record DeleteNamespacePage(ActionPage page) {
             ActionForm form = form(ctx);
             String name = ctx.pathParam("name");
             Operation<Boolean> operation = RegistryOperations.deleteNamespace(name);
-            page.requireRole(ctx, operation);
+            page.actions().requireRole(ctx, operation);
             if (Parameters.formValue(ctx, "confirm").equals(name)) {
                 page.execute(ctx, form, operation);
             } else {

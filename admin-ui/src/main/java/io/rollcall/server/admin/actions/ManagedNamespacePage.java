@@ -11,12 +11,12 @@ import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
@@ -80,16 +80,19 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
         try {
             requested = operation.apply(fields.parse());
         } catch (IllegalArgumentException e) {
-            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            show(ctx, name, fields, version, "Nothing was changed: " + e.getMessage() + ".");
+            show(
+                    ctx.status(HttpStatus.UNPROCESSABLE_CONTENT),
+                    name,
+                    fields,
+                    version,
+                    "Nothing was changed: " + e.getMessage() + ".");
             return;
         }
         try {
             actions.perform(ctx, requested, "");
             ctx.redirect(nextPage, HttpStatus.SEE_OTHER);
-        } catch (ActionRefusedException e) {
-            ctx.status(HttpStatus.CONFLICT);
-            show(ctx, name, fields, version, String.valueOf(e.getMessage()));
+        } catch (ChangeRefusedException e) {
+            show(ctx.status(HttpStatus.CONFLICT), name, fields, version, String.valueOf(e.getMessage()));
         }
     }
 

@@ -14,7 +14,6 @@ import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.QuotaReport;
@@ -26,6 +25,7 @@ import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.time.Clock;
 import java.util.List;
@@ -82,7 +82,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
             ctx.redirect(EnrollmentLinks.settings(namespace.name()) + "#saved", HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
             show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), "Nothing was changed: " + e.getMessage() + ".");
-        } catch (ActionRefusedException e) {
+        } catch (ChangeRefusedException e) {
             show(ctx.status(HttpStatus.CONFLICT), String.valueOf(e.getMessage()));
         }
     }

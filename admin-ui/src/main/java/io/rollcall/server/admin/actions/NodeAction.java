@@ -5,7 +5,6 @@ import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Effect;
 import io.rollcall.server.admin.page.Parameters;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.Actor;
@@ -13,6 +12,7 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.registry.RemoveStoppedNode;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.io.IOException;
 import java.util.HashSet;
@@ -36,13 +36,12 @@ public enum NodeAction {
     }
 
     /** Refuses a node whose state does not allow the action. The registry checks that again when it is performed. */
-    void requireApplicable(String namespace, NodeRow row) throws ActionRefusedException {
+    void requireApplicable(String namespace, NodeRow row) throws ChangeRefusedException {
         if (this == EVICT && row.registration().isEmpty()) {
             throw new NotFoundResponse(row.identity() + " is not registered in " + namespace + ".");
         }
         if (this == REMOVE && row.holdsLease()) {
-            throw ActionRefusedException.unchanged(
-                    Refusal.NODES_RUNNING.name(), RemoveStoppedNode.stillRunning(row.label()));
+            throw new ChangeRefusedException(Refusal.NODES_RUNNING.name(), RemoveStoppedNode.stillRunning(row.label()));
         }
     }
 
@@ -92,8 +91,8 @@ public enum NodeAction {
                 blockCertificates(gateway, actor, namespace, node.getAsInt(), reason);
             } else if (!row.isRevoked()) {
                 IdentityRow enrolled = row.enrollment()
-                        .orElseThrow(() ->
-                                ActionRefusedException.unchanged(row.identity() + " is not enrolled in " + namespace));
+                        .orElseThrow(
+                                () -> new ChangeRefusedException(row.identity() + " is not enrolled in " + namespace));
                 return gateway.enrollment().revoke(actor, enrolled.identity(), reason);
             }
             if (row.health().isPresent()) {
@@ -104,24 +103,26 @@ public enum NodeAction {
     }
 
     private static void deregister(AdminFacade gateway, Actor actor, String namespace, int node)
-            throws ActionRefusedException {
+            throws ChangeRefusedException {
         try {
             gateway.actions().removeRevokedNode(actor, namespace, node);
-        } catch (ActionRefusedException e) {
-            throw new ActionRefusedException("Node " + node + " is revoked, but may stay registered until its lease"
-                    + " expires. Its deregistration failed: " + e.getMessage());
+        } catch (ChangeRefusedException e) {
+            throw ChangeRefusedException.withMessage(
+                    "refused",
+                    "Node " + node + " is revoked, but may stay registered until its lease"
+                            + " expires. Its deregistration failed: " + e.getMessage());
         }
     }
 
     private static void blockCertificates(AdminFacade gateway, Actor actor, String namespace, int node, String reason)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         Set<MemberCertificate> certificates = gateway.reports().node(namespace, node).stream()
                 .flatMap(report -> report.connections().stream())
                 .map(open -> new MemberCertificate(
                         namespace + "/node/" + node, open.certificate().serial()))
                 .collect(Collectors.toCollection(HashSet::new));
         if (certificates.isEmpty()) {
-            throw ActionRefusedException.unchanged("node " + node + " is not connected to this gateway, so its"
+            throw new ChangeRefusedException("node " + node + " is not connected to this gateway, so its"
                     + " certificate is unknown; revoke the certificate at its CA, or enter its serial number on the"
                     + " console's Security page");
         }

@@ -7,10 +7,10 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.NotFoundResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.server.admin.page.AuditedActions;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,7 +61,7 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
     }
 
     /** Describes what the action would do. Refuses the whole selection if the state of any node does not allow it. */
-    public ActionForm preview(Context ctx, NodeAction action, List<NodeRow> rows) throws ActionRefusedException {
+    public ActionForm preview(Context ctx, NodeAction action, List<NodeRow> rows) throws ChangeRefusedException {
         String namespace = ctx.pathParam("name");
         for (NodeRow row : rows) {
             action.requireApplicable(namespace, row);
@@ -75,7 +75,7 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
 
     /** Changes the nodes in order. Stops at the first failure, whose message then names the changed nodes. */
     public List<Changed> perform(Context ctx, NodeAction action, List<NodeRow> rows, String reason)
-            throws ActionRefusedException {
+            throws ChangeRefusedException {
         long start = ticker.read();
         List<Changed> done = new ArrayList<>();
         for (NodeRow row : rows) {
@@ -85,11 +85,11 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
                 }
                 Optional<String> token = actions.perform(ctx, action.on(ctx.pathParam("name"), row), reason);
                 done.add(new Changed(row.identity().toString(), token.orElse(null)));
-            } catch (ActionRefusedException | HttpResponseException e) {
+            } catch (ChangeRefusedException | HttpResponseException e) {
                 if (done.isEmpty()) {
                     throw e;
                 }
-                throw new ActionRefusedException(
+                throw ChangeRefusedException.withMessage(
                         "partially_applied",
                         "The action succeeded for "
                                 + done.stream().map(Changed::identity).collect(Collectors.joining(", "))

@@ -10,9 +10,9 @@ import io.rollcall.server.admin.accounts.ApiToken;
 import io.rollcall.server.admin.accounts.IssuedSecret;
 import io.rollcall.server.admin.accounts.TokenOperations;
 import io.rollcall.server.admin.page.AuditedActions;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -90,7 +90,7 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
                 tokenOperations.tokens().all().stream().map(Token::of).toList()));
     }
 
-    private void createToken(Context ctx) throws ActionRefusedException {
+    private void createToken(Context ctx) throws ChangeRefusedException {
         JsonBody body = JsonBody.of(ctx, "name", ROLE, NAMESPACES, ALL_NAMESPACES, "lifetime");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
         RoleBindings access = access(body);
@@ -99,7 +99,7 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
                 .map(Duration::ofSeconds)
                 .orElse(TokenOperations.DEFAULT_LIFETIME);
         if (tokenOperations.tokens().isTaken(name)) {
-            throw ActionRefusedException.unchanged("already_exists", "a token named " + name + " already exists");
+            throw new ChangeRefusedException("already_exists", "a token named " + name + " already exists");
         }
         IssuedSecret issued = body.validated("name", () -> tokenOperations.create(ctx, name, access, lifetime));
         ctx.status(HttpStatus.CREATED).json(issued);

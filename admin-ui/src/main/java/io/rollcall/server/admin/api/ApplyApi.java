@@ -9,7 +9,6 @@ import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -19,6 +18,7 @@ import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public record ApplyApi(AuditedActions actions) {
         });
     }
 
-    private Result apply(Context ctx, String name) throws IOException, ActionRefusedException {
+    private Result apply(Context ctx, String name) throws IOException, ChangeRefusedException {
         actions.requireGatewayAdministrator(ctx, "apply namespaces");
         // A misspelled parameter must not turn a dry run into a change.
         ctx.queryParamMap().forEach((key, values) -> {

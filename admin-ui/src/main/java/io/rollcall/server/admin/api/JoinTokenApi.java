@@ -6,9 +6,9 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
@@ -41,7 +41,7 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
                 ctx, Map.of("join_tokens", List.of()), tokens, token -> json(token, now), TOKEN_BYTES * tokens.size());
     }
 
-    private void create(Context ctx) throws ActionRefusedException {
+    private void create(Context ctx) throws ChangeRefusedException {
         JoinTokenOptions options =
                 options(JsonBody.of(ctx, "identity", "node_ids", "max_uses", "lifetime", "ephemeral", "description"));
         String namespace = ManagedNamespaceApi.requested(ctx).name();
@@ -72,7 +72,7 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
         }
     }
 
-    private void revoke(Context ctx) throws ActionRefusedException {
+    private void revoke(Context ctx) throws ChangeRefusedException {
         String reason = JsonBody.of(ctx, JsonBody.REASON).reason();
         JoinTokenRecord token =
                 EnrollmentOperations.joinToken(Viewer.of(ctx), ctx.pathParam("name"), ctx.pathParam("id"));

@@ -6,14 +6,15 @@ import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
+import io.rollcall.server.admin.actions.RegistryOperations;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
@@ -36,6 +37,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
     public void register(RoutesConfig routes) {
         routes.post("/api/v1/namespaces", this::create);
         routes.patch("/api/v1/namespaces/{name}", this::configure);
+        routes.delete("/api/v1/namespaces/{name}", this::delete);
         routes.post("/api/v1/namespaces/{name}/rotate-ca", this::rotateCa);
     }
 
@@ -44,7 +46,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
     }
 
-    private void create(Context ctx) throws ActionRefusedException {
+    private void create(Context ctx) throws ChangeRefusedException {
         JsonBody body = body(ctx, "name");
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
 
@@ -62,7 +64,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
                 .put("changed", isNew));
     }
 
-    private void configure(Context ctx) throws ActionRefusedException {
+    private void configure(Context ctx) throws ChangeRefusedException {
         JsonBody body = body(ctx, JsonBody.REASON);
         NamespaceRecord previous = Viewer.of(ctx).record(ctx.pathParam("name"));
         IssuanceRules issuing = ISSUING.stream().anyMatch(body::has)
@@ -99,7 +101,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         return changes;
     }
 
-    private void rotateCa(Context ctx) throws ActionRefusedException {
+    private void rotateCa(Context ctx) throws ChangeRefusedException {
         JsonBody body = JsonBody.of(ctx, "immediately", "force", JsonBody.REASON);
         String name = requested(ctx).name();
         if (body.flag("force") && body.flag("immediately")) {
@@ -153,4 +155,18 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
                 fields.text("jwks").orElse(""),
                 fields.text("jwks_ca").orElse(""));
     }
+
+    private void delete(Context ctx) throws ChangeRefusedException {
+        JsonBody body = JsonBody.of(ctx, "confirm", JsonBody.REASON);
+        String name = RegistryOperations.servedOrStoredNamespace(Viewer.of(ctx), ctx.pathParam("name"));
+        Operation<Boolean> operation = RegistryOperations.deleteNamespace(name);
+        actions.requireRole(ctx, operation);
+        if (!body.requiredText("confirm").equals(name)) {
+            throw body.invalid("confirm", "invalid value (expected: the namespace's name, " + name + ")");
+        }
+        boolean isComplete = actions.perform(ctx, operation, body.optionalReason());
+        ctx.status(isComplete ? HttpStatus.OK : HttpStatus.ACCEPTED).json(new Deletion(name, isComplete));
+    }
+
+    record Deletion(String namespace, boolean complete) {}
 }

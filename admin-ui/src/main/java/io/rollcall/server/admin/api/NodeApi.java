@@ -10,7 +10,6 @@ import io.rollcall.server.admin.actions.NodeAction;
 import io.rollcall.server.admin.actions.NodeActions;
 import io.rollcall.server.admin.connect.JoinStep;
 import io.rollcall.server.admin.nodes.NodePage;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.IdentityRow;
@@ -20,6 +19,7 @@ import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.registry.health.NodeHealth;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
@@ -46,15 +46,14 @@ public record NodeApi(NodeActions actions) {
         }
     }
 
-    private void change(Context ctx, NodeAction action) throws ActionRefusedException {
+    private void change(Context ctx, NodeAction action) throws ChangeRefusedException {
         JsonBody body = JsonBody.of(ctx, "nodes", JsonBody.REASON, "dry_run", "version");
         String reason = body.reason();
         List<NodeRow> rows = NodeActions.find(ctx, body.texts("nodes"));
         actions.requireRole(ctx, action, rows);
         ActionForm preview = actions.preview(ctx, action, rows);
         if (!body.text("version").orElse(preview.version()).equals(preview.version())) {
-            throw ActionRefusedException.unchanged(
-                    "conflict", "a node has changed in the meantime; check it, and try again");
+            throw new ChangeRefusedException("conflict", "a node has changed in the meantime; check it, and try again");
         }
         ctx.json(new JsonObject()
                 .put("nodes", body.flag("dry_run") ? List.of() : actions.perform(ctx, action, rows, reason))

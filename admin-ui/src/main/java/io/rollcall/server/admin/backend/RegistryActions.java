@@ -3,7 +3,6 @@ package io.rollcall.server.admin.backend;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.BootstrapReset;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -12,17 +11,20 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.forward.ActionHandler;
 import io.rollcall.server.registry.ClearLeader;
+import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.RemoveStoppedNode;
 import io.rollcall.server.registry.ResetBootstrap;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -44,32 +46,31 @@ public record RegistryActions(
             "The registry did not respond in time. The change may still be applied, so check again shortly.";
 
     /** Blocks until the change is durable, for at most {@value #DEADLINE_SECONDS} seconds. */
-    public void submit(AdministratorAction.Builder builder) throws ActionRefusedException {
+    public void submit(AdministratorAction.Builder builder) throws ChangeRefusedException {
         AdministratorAction action = builder.build();
         NamespaceRegistry namespace = NamespaceName.parse(action.getNamespace())
                 .flatMap(registry::find)
-                .orElseThrow(
-                        () -> new ActionRefusedException("Nothing was changed: the namespace is no longer served."));
+                .orElseThrow(() -> new ChangeRefusedException("the namespace is no longer served"));
         try {
             ActionOutcome outcome = noOwnerRetry
                     .execute(() -> namespace.isOwner() ? act(namespace, action) : remote.act(action))
                     .get(DEADLINE_SECONDS, TimeUnit.SECONDS);
             if (!outcome.getRefusal().isEmpty()) {
-                throw new ActionRefusedException(outcome.getRefusal());
+                throw ChangeRefusedException.withMessage("refused", outcome.getRefusal());
             }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RefusedException refused) {
-                throw ActionRefusedException.unchanged(refused.refusal().name(), refused.getMessage());
+                throw new ChangeRefusedException(refused.refusal().name(), String.valueOf(refused.getMessage()));
             }
             if (e.getCause() instanceof TimeoutException) {
-                throw new ActionRefusedException("outcome_unknown", TIMEOUT_MESSAGE);
+                throw ChangeRefusedException.withMessage("outcome_unknown", TIMEOUT_MESSAGE);
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new ActionRefusedException("outcome_unknown", TIMEOUT_MESSAGE);
+            throw ChangeRefusedException.withMessage("outcome_unknown", TIMEOUT_MESSAGE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ActionRefusedException(
+            throw ChangeRefusedException.withMessage(
                     "outcome_unknown",
                     "The gateway is shutting down. After it restarts, check whether the change was applied.");
         }
@@ -100,6 +101,8 @@ public record RegistryActions(
 
     private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {
         CallIdentity identity = new CallIdentity(null, "console/" + action.getUser(), action.getAddress(), "", "");
+        Function<Command<?>, CompletableFuture<ActionOutcome>> submit =
+                command -> namespace.submit(identity, command).thenApply(done -> outcome(""));
         return switch (action.getActionCase()) {
             case EVICT_NODE -> {
                 int node = action.getEvictNode().getNodeId();
@@ -109,33 +112,21 @@ public record RegistryActions(
             }
             case REMOVE_STOPPED_NODE -> {
                 NodeId node = NodeId.of(action.getRemoveStoppedNode().getNodeId());
-                yield namespace.submit(identity, new RemoveStoppedNode(node)).thenApply(done -> outcome(""));
+                yield submit.apply(new RemoveStoppedNode(node));
             }
             case REMOVE_REVOKED_NODE -> {
                 NodeId node = NodeId.of(action.getRemoveRevokedNode().getNodeId());
                 // A forgotten id is free, so a new node may already have it.
                 yield hasNoEnrolledKey.test(new Caller.NodeCaller(namespace.name(), node))
-                        ? namespace
-                                .submit(
-                                        identity,
-                                        new RemoveNode(node, 0, RemoveNode.Kind.REVOCATION, "", clock.instant()))
-                                .thenApply(done -> outcome(""))
+                        ? submit.apply(new RemoveNode(node, 0, RemoveNode.Kind.REVOCATION, "", clock.instant()))
                         : CompletableFuture.completedFuture(outcome(""));
             }
             case CLEAR_LEADER ->
-                namespace
-                        .submit(
-                                identity,
-                                new ClearLeader(action.getClearLeader().getReason(), clock.instant()))
-                        .thenApply(done -> outcome(""));
+                submit.apply(new ClearLeader(action.getClearLeader().getReason(), clock.instant()));
             case RESET_BOOTSTRAP -> {
                 BootstrapReset reset = action.getResetBootstrap();
-                yield namespace
-                        .submit(
-                                identity,
-                                new ResetBootstrap(
-                                        reset.getForce(), reset.getEpoch(), reset.getReason(), clock.instant()))
-                        .thenApply(done -> outcome(""));
+                yield submit.apply(
+                        new ResetBootstrap(reset.getForce(), reset.getEpoch(), reset.getReason(), clock.instant()));
             }
             case ACTION_NOT_SET -> refusal("the gateway that owns the namespace does not support this action");
         };
@@ -147,6 +138,6 @@ public record RegistryActions(
 
     private static CompletableFuture<ActionOutcome> refusal(String cause) {
         return CompletableFuture.completedFuture(
-                outcome(String.valueOf(ActionRefusedException.unchanged(cause).getMessage())));
+                outcome(String.valueOf(new ChangeRefusedException(cause).getMessage())));
     }
 }

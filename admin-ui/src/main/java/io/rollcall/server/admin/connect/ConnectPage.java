@@ -12,13 +12,13 @@ import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
@@ -83,7 +83,7 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
             String command = "rollcall enroll " + created.token().format() + " --credentials "
                     + JoinTokenModel.directory(stored);
             render(ctx, EnrollmentLinks.progress(stored), command, "", () -> progressView(viewer, stored));
-        } catch (ActionRefusedException e) {
+        } catch (ChangeRefusedException e) {
             refuse(ctx, namespace, HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
         }
     }

@@ -1,7 +1,9 @@
 package io.rollcall.server.admin.live;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.ImmutableMap;
 import java.util.List;
+import java.util.Map;
 
 /** Formats server-sent events (WHATWG HTML §9.2). Each event has a name and one line of JSON data. */
 final class SseEvents {
@@ -17,18 +19,14 @@ final class SseEvents {
      *     subscribes to several namespaces
      */
     static String event(String name, long revision) {
-        return format(name, new RevisionData(revision));
+        return format(name, Map.of("revision", revision));
     }
 
     static String changed(List<String> namespaces, long revision) {
-        return format("changed", new ChangeData(namespaces, revision));
+        return format("changed", ImmutableMap.of("namespaces", namespaces, "revision", revision));
     }
 
     private static String format(String name, Object data) {
         return "event: " + name + "\ndata: " + JSON.valueToTree(data) + "\n\n";
     }
-
-    private record RevisionData(long revision) {}
-
-    private record ChangeData(List<String> namespaces, long revision) {}
 }

@@ -17,10 +17,6 @@ public record Groups(List<String> names, String diagnosis) {
     private static final int MAX_LOGGED_NAMES = 30;
     private static final int MAX_LOGGED_NAME_LENGTH = 100;
 
-    public Groups {
-        names = List.copyOf(names);
-    }
-
     /**
      * Reads the groups from a claim, whose value is a list of strings or a single string.
      *

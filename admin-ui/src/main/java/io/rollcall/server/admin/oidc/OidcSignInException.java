@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OidcSignInException extends Exception {
 
-    private static final long serialVersionUID = 1;
     private static final Pattern ERROR_CODE = Pattern.compile("[a-z_]{1,40}");
 
     OidcSignInException(String message) {

@@ -11,10 +11,10 @@ import io.javalin.http.TooManyRequestsResponse;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,7 +60,7 @@ public final class AuditedActions {
      *
      * @param reason a reason that {@link Reasons} accepts, or an empty string if the user gave none
      */
-    public <T> T perform(Context ctx, Operation<T> operation, String reason) throws ActionRefusedException {
+    public <T> T perform(Context ctx, Operation<T> operation, String reason) throws ChangeRefusedException {
         requireRole(ctx, operation);
         Viewer viewer = Viewer.of(ctx);
         return execute(ctx, recorded(viewer, operation, reason), () -> {

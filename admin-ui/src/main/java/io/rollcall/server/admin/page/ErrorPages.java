@@ -7,7 +7,7 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.access.https.limits.LimitExceededException;
-import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,15 +18,13 @@ public record ErrorPages(Pages pages) {
     private static final Logger log = LoggerFactory.getLogger(ErrorPages.class);
 
     public void register(RoutesConfig routes) {
-        routes.exception(
-                HttpResponseException.class,
-                (exception, ctx) ->
-                        respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception)));
-        routes.exception(LimitExceededException.class, (exception, ctx) -> {
-            ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
+        routes.exception(HttpResponseException.class, (exception, ctx) -> {
+            if (exception instanceof LimitExceededException) {
+                ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
+            }
             respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception));
         });
-        routes.exception(ActionRefusedException.class, (refusal, ctx) -> {
+        routes.exception(ChangeRefusedException.class, (refusal, ctx) -> {
             String message = String.valueOf(refusal.getMessage());
             if (Problem.isJson(ctx)) {
                 ctx.status(HttpStatus.CONFLICT).json(new Problem(refusal.reason(), message));

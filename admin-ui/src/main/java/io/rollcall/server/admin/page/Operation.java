@@ -1,11 +1,11 @@
 package io.rollcall.server.admin.page;
 
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.io.IOException;
 
 /**
@@ -21,13 +21,13 @@ public record Operation<T>(UserAction action, Role role, String scope, Effect<T>
     /** Applies the change. The facade argument enforces the user's permissions. */
     @FunctionalInterface
     public interface Effect<T> {
-        T apply(AdminFacade gateway, Actor actor, String reason) throws IOException, ActionRefusedException;
+        T apply(AdminFacade gateway, Actor actor, String reason) throws IOException, ChangeRefusedException;
     }
 
     /** An {@link Effect} that has no result. */
     @FunctionalInterface
     public interface VoidEffect {
-        void apply(AdminFacade gateway, Actor actor, String reason) throws IOException, ActionRefusedException;
+        void apply(AdminFacade gateway, Actor actor, String reason) throws IOException, ChangeRefusedException;
     }
 
     /** The result of an operation that has nothing to return. */

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.signin;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
@@ -21,32 +20,16 @@ import java.util.Optional;
  * user's other sessions. Also serves {@code /password}, where users must replace a one-time password before they can
  * open any other page.
  */
-public final class AccountPage {
+public record AccountPage(
+        Accounts accounts,
+        Sessions sessions,
+        FailureCounter failures,
+        Pages pages,
+        ConsoleAudit audit,
+        AuditedActions actions) {
 
     static final String PATH = "/account";
     static final String PASSWORD_PATH = "/password";
-
-    private final Accounts accounts;
-    private final Sessions sessions;
-    private final FailureCounter failures;
-    private final Pages pages;
-    private final ConsoleAudit audit;
-    private final AuditedActions actions;
-
-    public AccountPage(
-            Accounts accounts,
-            Sessions sessions,
-            Ticker ticker,
-            Pages pages,
-            ConsoleAudit audit,
-            AuditedActions actions) {
-        this.accounts = accounts;
-        this.sessions = sessions;
-        this.failures = new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_ACCOUNT);
-        this.pages = pages;
-        this.audit = audit;
-        this.actions = actions;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> show(ctx, ""));
@@ -66,8 +49,7 @@ public final class AccountPage {
         NewPassword newPassword = NewPassword.from(ctx);
         Optional<String> refusal = newPassword.validate().or(() -> checkCurrentPassword(ctx, session));
         if (refusal.isPresent()) {
-            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            show(ctx, refusal.get());
+            show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), refusal.get());
             return;
         }
         store(ctx, session, newPassword);
@@ -126,8 +108,7 @@ public final class AccountPage {
                         ? Optional.of("The new password must differ from your one-time password.")
                         : Optional.empty());
         if (refusal.isPresent()) {
-            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            showOneTimeForm(ctx, next, refusal.get());
+            showOneTimeForm(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), next, refusal.get());
             return;
         }
         store(ctx, session, newPassword);

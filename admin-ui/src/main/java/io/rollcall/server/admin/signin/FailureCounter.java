@@ -11,7 +11,7 @@ import java.util.Optional;
  * Counts failed attempts by key. After its free attempts, a key must wait 2 s, 4 s, 8 s and so on, up to 15 minutes.
  * The counts of up to 10,000 keys are kept in memory, each for an hour after the key's last failure. Thread-safe.
  */
-final class FailureCounter {
+public final class FailureCounter {
     private static final Duration MAX_DELAY = Duration.ofMinutes(15);
     private static final Duration RETENTION = Duration.ofHours(1);
     private static final int MAX_KEYS = 10_000;
@@ -30,6 +30,11 @@ final class FailureCounter {
                 .maximumSize(MAX_KEYS)
                 .expireAfterWrite(RETENTION)
                 .build();
+    }
+
+    /** Returns a counter that allows as many free attempts as the sign-in page does for an account. */
+    public static FailureCounter forPasswords(Ticker ticker) {
+        return new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_ACCOUNT);
     }
 
     /**

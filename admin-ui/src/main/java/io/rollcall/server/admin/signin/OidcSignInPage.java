@@ -103,8 +103,7 @@ public final class OidcSignInPage {
         if (attempt.isEmpty()) {
             audit.signInRefused("", ctx.req().getRemoteAddr(), RefusalReason.OIDC_REFUSED);
             refuse(
-                    ctx,
-                    HttpStatus.BAD_REQUEST,
+                    ctx.status(HttpStatus.BAD_REQUEST),
                     "/",
                     "Sign-in must be completed within ten minutes, in the browser where it started. Try again.");
             return;
@@ -131,8 +130,7 @@ public final class OidcSignInPage {
                             user.groups().diagnosis());
             audit.signInRefused(name, address, RefusalReason.NO_ROLE);
             refuse(
-                    ctx,
-                    HttpStatus.FORBIDDEN,
+                    ctx.status(HttpStatus.FORBIDDEN),
                     attempt.next(),
                     "None of your groups has access to this console. Contact an administrator.");
             return;
@@ -156,8 +154,7 @@ public final class OidcSignInPage {
         String address = ctx.req().getRemoteAddr();
         if (!slots.tryAcquire()) {
             refuse(
-                    ctx,
-                    HttpStatus.SERVICE_UNAVAILABLE,
+                    ctx.status(HttpStatus.SERVICE_UNAVAILABLE),
                     next,
                     "Too many sign-ins are in progress. Try again in a few seconds.");
             return;
@@ -169,8 +166,7 @@ public final class OidcSignInPage {
                 audit.signInRefused("", address, RefusalReason.TOO_MANY_ATTEMPTS);
                 ctx.header("Retry-After", "1");
                 refuse(
-                        ctx,
-                        HttpStatus.TOO_MANY_REQUESTS,
+                        ctx.status(HttpStatus.TOO_MANY_REQUESTS),
                         next,
                         "Too many failed sign-ins. Try again in a few seconds.");
             }
@@ -184,15 +180,13 @@ public final class OidcSignInPage {
                             e.getMessage());
             audit.signInRefused("", address, RefusalReason.OIDC_REFUSED);
             refuse(
-                    ctx,
-                    HttpStatus.UNAUTHORIZED,
+                    ctx.status(HttpStatus.UNAUTHORIZED),
                     next,
                     "Single sign-on failed. Try again, or check the gateway's log for the cause.");
         } catch (IOException e) {
             log.warn("Sign-in through the OIDC provider {} is unavailable: {}", settings.issuer(), e.getMessage());
             refuse(
-                    ctx,
-                    HttpStatus.BAD_GATEWAY,
+                    ctx.status(HttpStatus.BAD_GATEWAY),
                     next,
                     "The OIDC provider is not responding. Try again, or sign in with a password.");
         } finally {
@@ -200,8 +194,7 @@ public final class OidcSignInPage {
         }
     }
 
-    private void refuse(Context ctx, HttpStatus status, String next, String refusal) {
-        ctx.status(status);
+    private void refuse(Context ctx, String next, String refusal) {
         pages.renderPlain(ctx, "Sign in", "signin.jte", new SignInForm(next, "", refusal, true));
     }
 

@@ -34,7 +34,7 @@ import java.util.Optional;
  * <p>The limiter remembers up to 1,000 known pairs of network and account for 30 days. This state is kept only in
  * memory, so after a restart all networks are unknown and the buckets are full. Thread-safe.
  */
-final class SignInLimiter {
+public final class SignInLimiter {
     static final int FREE_ATTEMPTS_PER_ACCOUNT = 5;
     static final int FREE_ATTEMPTS_PER_NETWORK = 20;
     private static final Duration RESERVATION_DELAY = Duration.ofSeconds(30);
@@ -64,7 +64,7 @@ final class SignInLimiter {
         }
     }
 
-    SignInLimiter(Ticker ticker) {
+    public SignInLimiter(Ticker ticker) {
         this.ticker = ticker;
         this.accountFailures = new FailureCounter(ticker, FREE_ATTEMPTS_PER_ACCOUNT);
         this.networkFailures = new FailureCounter(ticker, FREE_ATTEMPTS_PER_NETWORK);

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.signin;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
@@ -22,35 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Signs users in and out. Each sign-in creates a new session, which prevents session fixation. */
-public final class SignInPage {
+public record SignInPage(
+        Accounts accounts,
+        Sessions sessions,
+        SignInLimiter limiter,
+        Pages pages,
+        ConsoleAudit audit,
+        boolean isOidcEnabled) {
 
     private static final Logger log = LoggerFactory.getLogger(SignInPage.class);
     private static final int MAX_NAME_LENGTH = 64;
     private static final String PASSWORD_EXPIRED =
             "This one-time password has expired. Ask an administrator to reset it."
                     + " For the user admin, run 'rollcall-gateway reset-admin-password' on the gateway's machine.";
-
-    private final Accounts accounts;
-    private final Sessions sessions;
-    private final SignInLimiter limiter;
-    private final Pages pages;
-    private final ConsoleAudit audit;
-    private final boolean isOidcEnabled;
-
-    public SignInPage(
-            Accounts accounts,
-            Sessions sessions,
-            Ticker ticker,
-            Pages pages,
-            ConsoleAudit audit,
-            boolean isOidcEnabled) {
-        this.accounts = accounts;
-        this.sessions = sessions;
-        this.limiter = new SignInLimiter(ticker);
-        this.pages = pages;
-        this.audit = audit;
-        this.isOidcEnabled = isOidcEnabled;
-    }
 
     public void register(RoutesConfig routes) {
         routes.get(AuthFilter.SIGN_IN, this::showForm);
@@ -103,8 +86,7 @@ public final class SignInPage {
         }
         if (account.filter(accounts::isPasswordExpired).isPresent()) {
             audit.signInRefused(user, address, RefusalReason.PASSWORD_EXPIRED);
-            ctx.status(HttpStatus.UNAUTHORIZED);
-            show(ctx, next, user, PASSWORD_EXPIRED);
+            show(ctx.status(HttpStatus.UNAUTHORIZED), next, user, PASSWORD_EXPIRED);
             return;
         }
         Optional<String> cookie = account.flatMap(sessions::begin);
@@ -113,8 +95,7 @@ public final class SignInPage {
                     .addKeyValue("reason", RefusalReason.WRONG_PASSWORD)
                     .log("Refused a console sign-in from {}: wrong user name or password", address);
             audit.signInRefused(nameForAudit(user), address, RefusalReason.WRONG_PASSWORD);
-            ctx.status(HttpStatus.UNAUTHORIZED);
-            show(ctx, next, user, "User name or password is wrong.");
+            show(ctx.status(HttpStatus.UNAUTHORIZED), next, user, "User name or password is wrong.");
             return;
         }
         limiter.succeeded(client);

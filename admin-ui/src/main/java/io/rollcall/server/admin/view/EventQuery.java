@@ -1,9 +1,11 @@
 package io.rollcall.server.admin.view;
 
+import com.google.common.collect.Streams;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A filter for events.
@@ -83,17 +85,9 @@ public record EventQuery(
     }
 
     private boolean hasText(GatewayEvent event) {
-        return containsText(event.summary())
-                || event.descriptions().stream().anyMatch(this::containsText)
-                || containsText(event.caller())
-                || containsText(event.address())
-                || containsText(event.certificate())
-                || containsText(event.method())
-                || containsText(event.reason())
-                || containsText(event.message());
-    }
-
-    private boolean containsText(String value) {
-        return value.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT));
+        Stream<String> request = Stream.of(event.caller(), event.address(), event.certificate(), event.method());
+        Stream<String> outcome = Stream.of(event.summary(), event.reason(), event.message());
+        return Streams.concat(request, outcome, event.descriptions().stream())
+                .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT)));
     }
 }

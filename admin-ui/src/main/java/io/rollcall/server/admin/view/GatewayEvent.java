@@ -45,10 +45,6 @@ public record GatewayEvent(
         OptionalInt node,
         EventOrigin origin) {
 
-    public GatewayEvent {
-        descriptions = List.copyOf(descriptions);
-    }
-
     /**
      * Returns a copy without the fields that require access to all namespaces: the record number, which may count
      * the events of all tenants, and the IP address of a console user.

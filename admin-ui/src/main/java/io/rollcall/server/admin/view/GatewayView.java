@@ -14,8 +14,9 @@ import java.util.List;
  *     included in this list too.
  */
 public record GatewayView(
-        String version, String address, String consoleAddress, Instant startedAt, Duration uptime, List<Issue> issues) {
-    public GatewayView {
-        issues = List.copyOf(issues);
-    }
-}
+        String version,
+        String address,
+        String consoleAddress,
+        Instant startedAt,
+        Duration uptime,
+        List<Issue> issues) {}

@@ -9,8 +9,4 @@ import java.util.List;
  * @param since the time at which recording began
  * @param times the arrival times, oldest first
  */
-public record Heartbeats(Instant since, List<Instant> times) {
-    public Heartbeats {
-        times = List.copyOf(times);
-    }
-}
+public record Heartbeats(Instant since, List<Instant> times) {}

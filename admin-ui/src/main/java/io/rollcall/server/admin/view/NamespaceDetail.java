@@ -10,8 +10,4 @@ import java.util.List;
  * @param nodeTimeout the time without a heartbeat after which a lease expires
  */
 public record NamespaceDetail(
-        NamespaceSummary summary, List<NodeView> nodes, Duration heartbeatInterval, Duration nodeTimeout) {
-    public NamespaceDetail {
-        nodes = List.copyOf(nodes);
-    }
-}
+        NamespaceSummary summary, List<NodeView> nodes, Duration heartbeatInterval, Duration nodeTimeout) {}

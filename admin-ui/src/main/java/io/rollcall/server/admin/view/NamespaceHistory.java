@@ -27,9 +27,6 @@ public record NamespaceHistory(
         Samples notReady,
         Samples joined,
         Samples left) {
-    public NamespaceHistory {
-        leaders = List.copyOf(leaders);
-    }
 
     /**
      * A period during which the leader did not change.

@@ -3,7 +3,6 @@ package io.rollcall.server.admin.viewer;
 import io.rollcall.process.Version;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.NamespaceAttention;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.BootstrapPhase;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.IdentityRow;
@@ -22,6 +21,7 @@ import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.registry.leader.LeaderRegister;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.io.IOException;
@@ -54,15 +54,11 @@ public final class AdminFacade {
     }
 
     /** Creates a facade for any roles, so only the code that authenticates a request may use it. */
-    public static final class Factory {
-        private final Backend backend;
+    public interface Factory {
+        AdminFacade forRoles(RoleBindings access);
 
-        public Factory(Backend backend) {
-            this.backend = backend;
-        }
-
-        public AdminFacade forRoles(RoleBindings access) {
-            return new AdminFacade(backend, access);
+        static Factory of(Backend backend) {
+            return access -> new AdminFacade(backend, access);
         }
     }
 
@@ -132,12 +128,12 @@ public final class AdminFacade {
      * Removes a lost or stopped gateway from the list of gateways, and from the alarm about missing gateways.
      *
      * @throws IOException if the store did not confirm the change
-     * @throws ActionRefusedException if the gateway is running or is not listed
+     * @throws ChangeRefusedException if the gateway is running or is not listed
      */
-    public void dismissGateway(String id) throws IOException, ActionRefusedException {
+    public void dismissGateway(String id) throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         if (!backend.cluster().dismiss(id)) {
-            throw ActionRefusedException.unchanged("the gateway has returned or was already dismissed");
+            throw new ChangeRefusedException("the gateway has returned or was already dismissed");
         }
     }
 

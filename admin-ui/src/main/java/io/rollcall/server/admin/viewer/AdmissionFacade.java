@@ -1,15 +1,14 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.server.access.limits.NamespaceBudget;
-import static io.rollcall.server.admin.view.ActionRefusedException.unchanged;
 
 import io.rollcall.server.access.limits.NamespaceQuotas;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.io.IOException;
 import java.time.Clock;
@@ -66,28 +65,28 @@ public final class AdmissionFacade {
      * Blocks a client certificate as if its CA had revoked it. Connections and streams that use it are closed within
      * five seconds.
      *
-     * @throws ActionRefusedException if the certificate is already blocked, or if its namespace is unknown or already
+     * @throws ChangeRefusedException if the certificate is already blocked, or if its namespace is unknown or already
      *     has the maximum number of blocked certificates
      */
     public void block(Actor actor, MemberCertificate certificate, String reason)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, certificate.namespace());
         String namespace = certificate.namespace();
         requireKnown(namespace);
         synchronized (blockLock) {
             Optional<CertificateBlock> existing = blocks.find(certificate);
             if (existing.isPresent()) {
-                throw unchanged("the certificate was already blocked by "
+                throw new ChangeRefusedException("the certificate was already blocked by "
                         + existing.get().by());
             }
             int count = blocks.count(namespace);
             if (count >= MAX_BLOCKS) {
-                throw unchanged(
+                throw new ChangeRefusedException(
                         namespace + " already has " + count + " blocked certificates, and the limit is " + MAX_BLOCKS
                                 + "; unblock certificates that have expired, or revoke this certificate in the namespace's CRL");
             }
             if (count >= GUARANTEED_BLOCKS && !quotas.budget().of(namespace).hasRoomForRecord()) {
-                throw unchanged(NamespaceBudget.NO_ROOM);
+                throw new ChangeRefusedException(NamespaceBudget.NO_ROOM);
             }
             blocks.add(new CertificateBlock(certificate, actor.user(), clock.instant(), reason), actor.conditions());
         }
@@ -96,14 +95,14 @@ public final class AdmissionFacade {
     /**
      * Removes a block, which must be one of the current {@link #blocks}.
      */
-    public void unblock(Actor actor, CertificateBlock block) throws IOException, ActionRefusedException {
+    public void unblock(Actor actor, CertificateBlock block) throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, block.certificate().namespace());
         blocks.remove(block, actor.conditions());
     }
 
-    private void requireKnown(String namespace) throws ActionRefusedException {
+    private void requireKnown(String namespace) throws ChangeRefusedException {
         if (NamespaceName.parse(namespace).filter(quotas::isKnown).isEmpty()) {
-            throw unchanged("there is no namespace named " + namespace);
+            throw new ChangeRefusedException("there is no namespace named " + namespace);
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.join.JoinToken;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.NamespaceDefinition;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
@@ -20,6 +19,7 @@ import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
 import java.time.Instant;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * The part of {@link AdminFacade} for namespaces, their join tokens and their enrolled identities. When a
  * method returns, its change is durable and in effect on this gateway. The queries never block.
  *
- * <p>A change throws {@link ActionRefusedException} if the namespace is not managed, or for the reasons that the method
+ * <p>A change throws {@link ChangeRefusedException} if the namespace is not managed, or for the reasons that the method
  * lists. It throws {@link IOException} if the store did not confirm the change. That exception is a
  * {@link WriteConflictException} if another request changed the namespace or the actor's account first.
  */
@@ -80,20 +80,13 @@ public final class EnrollmentFacade {
 
     /** Returns the record of a served namespace. */
     public Optional<NamespaceRecord> record(String name) {
-        return enrollment
-                .state()
-                .namespaces()
-                .records()
-                .find(name)
-                .filter(record -> access.canView(name) && record.isServed());
+        return namespaces().records().find(name).filter(record -> access.canView(name) && record.isServed());
     }
 
     /** Returns whether the store has a served namespace, which another gateway may just have created. Blocks. */
     public boolean exists(String name) throws IOException {
         return access.canView(name)
-                && enrollment
-                        .state()
-                        .namespaces()
+                && namespaces()
                         .records()
                         .findLatest(name)
                         .filter(NamespaceRecord::isServed)
@@ -127,7 +120,7 @@ public final class EnrollmentFacade {
     /** See {@link NamespaceEditor#apply}. Requires an administrator of all namespaces. */
     public NamespaceEditor.Result applyNamespace(
             Actor actor, NamespaceDefinition definition, boolean trustOnly, NamespaceEditor.Step last)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         try {
             NamespaceEditor editor = enrollment.editor();
@@ -145,8 +138,8 @@ public final class EnrollmentFacade {
                 enrollment.applyChanges();
             }
             return result;
-        } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw refusal(e);
+        } catch (IllegalArgumentException e) {
+            throw invalidSettings(e);
         }
     }
 
@@ -167,15 +160,15 @@ public final class EnrollmentFacade {
      */
     public void configureNamespace(
             Actor actor, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, scope(previous, changes, issuing));
         try {
             if (issuing != null) {
                 requireUsableRule(Objects.requireNonNull(previous.issued()).settings(), issuing);
             }
             enrollment.editor().configure(actor.administrator(), previous, changes, issuing);
-        } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw refusal(e);
+        } catch (IllegalArgumentException e) {
+            throw invalidSettings(e);
         }
         enrollment.applyChanges();
     }
@@ -189,26 +182,23 @@ public final class EnrollmentFacade {
 
     /** Returns a managed namespace, or empty if the namespace does not exist or has an external CA. */
     public Optional<ManagedNamespace> namespace(String name) {
-        return access.canView(name) ? enrollment.state().namespaces().find(name) : Optional.empty();
+        return access.canView(name) ? namespaces().find(name) : Optional.empty();
     }
 
     /**
      * Creates a managed namespace with a new CA. Requires an administrator of all namespaces.
      *
-     * @throws ActionRefusedException if the name is invalid or in use, or the master key is missing or wrong
+     * @throws ChangeRefusedException if the name is invalid or in use, or the master key is missing or wrong
      */
     public void createNamespace(Actor actor, String name, IssuanceRules settings, NamespaceSettings own)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         try {
             requireUsableRule(IssuanceRules.DEFAULT, settings);
             NamespaceSettings initial = NamespaceSettings.NONE.merge(own, defaults());
-            enrollment
-                    .state()
-                    .namespaces()
-                    .create(actor.administrator(), parse(name), settings, initial, deleter::requireUnused);
-        } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw refusal(e);
+            namespaces().create(actor.administrator(), parse(name), settings, initial, deleter::requireUnused);
+        } catch (IllegalArgumentException e) {
+            throw invalidSettings(e);
         }
         enrollment.applyChanges();
     }
@@ -226,15 +216,11 @@ public final class EnrollmentFacade {
      * administrator of all namespaces. Blocks for up to ten seconds.
      *
      * @return false if the deletion has started, and continues in the background
-     * @throws ActionRefusedException if a configuration file defines the namespace, or there is nothing to delete
+     * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
      */
-    public boolean deleteNamespace(Actor actor, String namespace) throws IOException, ActionRefusedException {
+    public boolean deleteNamespace(Actor actor, String namespace) throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        try {
-            return deleter.delete(actor.administrator(), parse(namespace));
-        } catch (ChangeRefusedException e) {
-            throw refusal(e);
-        }
+        return deleter.delete(actor.administrator(), parse(namespace));
     }
 
     private static NamespaceName parse(String name) throws ChangeRefusedException {
@@ -251,14 +237,12 @@ public final class EnrollmentFacade {
      * @param immediately whether the new CA signs without waiting until all nodes trust it. This also recovers a
      *     namespace whose master key was lost or replaced, so it requires an administrator of all namespaces.
      * @return the namespace with the schedule of the rotation
-     * @throws ActionRefusedException if a rotation is in progress, or the master key is missing or wrong
+     * @throws ChangeRefusedException if a rotation is in progress, or the master key is missing or wrong
      */
     public ManagedNamespace rotateCa(Actor actor, String namespace, boolean immediately)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, immediately ? NamespaceName.GATEWAY : namespace);
-        ManagedNamespace rotated = change(
-                namespace,
-                managed -> enrollment.state().namespaces().rotateCa(actor.administrator(), managed, immediately));
+        ManagedNamespace rotated = namespaces().rotateCa(actor.administrator(), requireManaged(namespace), immediately);
         enrollment.applyChanges();
         return rotated;
     }
@@ -266,12 +250,11 @@ public final class EnrollmentFacade {
     /**
      * Takes the next step of a CA rotation now. Requires an administrator of the namespace.
      *
-     * @throws ActionRefusedException if no rotation is in progress
+     * @throws ChangeRefusedException if no rotation is in progress
      */
-    public ManagedNamespace forceRotation(Actor actor, String namespace) throws IOException, ActionRefusedException {
+    public ManagedNamespace forceRotation(Actor actor, String namespace) throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, namespace);
-        ManagedNamespace advanced = change(
-                namespace, managed -> enrollment.state().namespaces().forceRotation(actor.administrator(), managed));
+        ManagedNamespace advanced = namespaces().forceRotation(actor.administrator(), requireManaged(namespace));
         enrollment.applyChanges();
         return advanced;
     }
@@ -303,16 +286,15 @@ public final class EnrollmentFacade {
     /**
      * Creates a join token. Requires an administrator of the namespace.
      *
-     * @throws ActionRefusedException if the token could enroll nobody, or the namespace has too many usable tokens
+     * @throws ChangeRefusedException if the token could enroll nobody, or the namespace has too many usable tokens
      */
     public CreatedToken createJoinToken(Actor actor, String namespace, JoinTokenOptions options)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, namespace);
-        JoinTokens.Created created = change(namespace, managed -> {
-            enrollment.state().namespaces().requireCanIssue(managed);
-            enrollment.state().identities().requireCanEnroll(managed, options);
-            return enrollment.state().tokens().create(actor.administrator(), managed.ref(), options);
-        });
+        ManagedNamespace managed = requireManaged(namespace);
+        namespaces().requireCanIssue(managed);
+        enrollment.state().identities().requireCanEnroll(managed, options);
+        JoinTokens.Created created = enrollment.state().tokens().create(actor.administrator(), managed.ref(), options);
         return new CreatedToken(
                 enrollment.issuing().orElseThrow().endpoint().joinToken(namespace, Optional.of(created.secret())),
                 created.stored());
@@ -325,15 +307,13 @@ public final class EnrollmentFacade {
      * Revokes a join token, which does not affect the identities that it has enrolled. Requires an administrator of the
      * namespace.
      *
-     * @throws ActionRefusedException if the token does not exist or is already revoked
+     * @throws ChangeRefusedException if the token does not exist or is already revoked
      */
     public void revokeJoinToken(Actor actor, String namespace, String id, String reason)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, namespace);
-        change(namespace, managed -> {
-            enrollment.state().tokens().revoke(actor.administrator(), managed.ref(), id, reason);
-            return id;
-        });
+        ManagedNamespace managed = requireManaged(namespace);
+        enrollment.state().tokens().revoke(actor.administrator(), managed.ref(), id, reason);
     }
 
     /** Returns a namespace's enrolled and revoked identities, ordered by name. */
@@ -365,14 +345,14 @@ public final class EnrollmentFacade {
      *
      * @return the id of the identity's join token, if that token was still usable. It is revoked too, because the
      *     revoked node could use it to enroll under another id.
-     * @throws ActionRefusedException if the identity has since been revoked, removed or given to another machine
+     * @throws ChangeRefusedException if the identity has since been revoked, removed or given to another machine
      */
     public Optional<String> revoke(Actor actor, EnrolledIdentity seen, String reason)
-            throws IOException, ActionRefusedException {
+            throws IOException, ChangeRefusedException {
         String namespace = seen.namespace().name();
         access.require(Role.ADMINISTRATOR, namespace);
-        Optional<String> token = change(
-                namespace, managed -> enrollment.state().identities().revoke(actor.administrator(), seen, reason));
+        requireManaged(namespace);
+        Optional<String> token = enrollment.state().identities().revoke(actor.administrator(), seen, reason);
         seen.name().nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
         return token;
     }
@@ -384,7 +364,7 @@ public final class EnrollmentFacade {
     private void removeIfListed(Actor actor, String namespace, int node) {
         try {
             actions.removeRevokedNode(actor, namespace, node);
-        } catch (ActionRefusedException e) {
+        } catch (ChangeRefusedException e) {
             log.atWarn()
                     .addKeyValue("namespace", namespace)
                     .addKeyValue("node", node)
@@ -398,37 +378,29 @@ public final class EnrollmentFacade {
      * Deletes an enrolled or revoked identity, so that its name can be enrolled again. Its credentials stop working.
      * Requires an administrator of the namespace.
      *
-     * @throws ActionRefusedException if the identity has since been revoked, removed or given to another machine
+     * @throws ChangeRefusedException if the identity has since been revoked, removed or given to another machine
      */
-    public void forget(Actor actor, EnrolledIdentity seen) throws IOException, ActionRefusedException {
+    public void forget(Actor actor, EnrolledIdentity seen) throws IOException, ChangeRefusedException {
         String namespace = seen.namespace().name();
         access.require(Role.ADMINISTRATOR, namespace);
-        change(namespace, managed -> {
-            enrollment.state().identities().forget(actor.administrator(), seen);
-            return seen;
-        });
+        requireManaged(namespace);
+        enrollment.state().identities().forget(actor.administrator(), seen);
         seen.name().nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
     }
 
-    private static ActionRefusedException refusal(Exception cause) {
-        String reason = cause instanceof ChangeRefusedException refused ? refused.reason() : "invalid_settings";
-        return ActionRefusedException.unchanged(reason, cause.getMessage());
+    private ManagedNamespaces namespaces() {
+        return enrollment.state().namespaces();
     }
 
-    private interface NamespaceChange<T> {
-        T apply(ManagedNamespace namespace) throws IOException, ChangeRefusedException;
+    /** Reads the namespace from the store, because another gateway may just have changed it. */
+    private ManagedNamespace requireManaged(String namespace) throws IOException, ChangeRefusedException {
+        return namespaces()
+                .findLatest(namespace)
+                .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it has"
+                        + " an external CA, that CA issues and revokes its credentials"));
     }
 
-    private <T> T change(String namespace, NamespaceChange<T> change) throws IOException, ActionRefusedException {
-        try {
-            return change.apply(enrollment
-                    .state()
-                    .namespaces()
-                    .findLatest(namespace)
-                    .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it has"
-                            + " an external CA, that CA issues and revokes its credentials")));
-        } catch (ChangeRefusedException e) {
-            throw refusal(e);
-        }
+    private static ChangeRefusedException invalidSettings(IllegalArgumentException cause) {
+        return new ChangeRefusedException("invalid_settings", String.valueOf(cause.getMessage()));
     }
 }

@@ -5,7 +5,7 @@ import io.rollcall.peer.BootstrapReset;
 import io.rollcall.peer.LeaderClearing;
 import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.admin.backend.RegistryActions;
-import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 
 /**
  * The part of {@link AdminFacade} that changes a namespace's registry of nodes, which requires the operator role. A
@@ -23,9 +23,9 @@ public final class RegistryFacade {
     /**
      * Ends a node's session, or drops the entry of a failed node.
      *
-     * @throws ActionRefusedException if the node does not exist or the change cannot be made
+     * @throws ChangeRefusedException if the node does not exist or the change cannot be made
      */
-    public void evictNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+    public void evictNode(Actor actor, String namespace, int node) throws ChangeRefusedException {
         actions.submit(permittedAction(actor, namespace)
                 .setEvictNode(NodeRemoval.newBuilder().setNodeId(node)));
     }
@@ -33,15 +33,15 @@ public final class RegistryFacade {
     /**
      * Drops the entry of a failed node. Also succeeds if the node is not listed.
      *
-     * @throws ActionRefusedException if the node holds a lease or the change cannot be made
+     * @throws ChangeRefusedException if the node holds a lease or the change cannot be made
      */
-    public void removeStoppedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+    public void removeStoppedNode(Actor actor, String namespace, int node) throws ChangeRefusedException {
         actions.submit(permittedAction(actor, namespace)
                 .setRemoveStoppedNode(NodeRemoval.newBuilder().setNodeId(node)));
     }
 
     /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */
-    public void removeRevokedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+    public void removeRevokedNode(Actor actor, String namespace, int node) throws ChangeRefusedException {
         actions.submit(permittedAction(actor, namespace)
                 .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node)));
     }
@@ -50,9 +50,9 @@ public final class RegistryFacade {
      * Clears the recorded leader and term within the current epoch, so that a report of any term is accepted again.
      *
      * @param reason the user's reason, which is written to the audit log
-     * @throws ActionRefusedException if the change cannot be made
+     * @throws ChangeRefusedException if the change cannot be made
      */
-    public void clearLeader(Actor actor, String namespace, String reason) throws ActionRefusedException {
+    public void clearLeader(Actor actor, String namespace, String reason) throws ChangeRefusedException {
         actions.submit(permittedAction(actor, namespace)
                 .setClearLeader(LeaderClearing.newBuilder().setReason(reason)));
     }
@@ -64,10 +64,10 @@ public final class RegistryFacade {
      * @param epoch the epoch to end; the reset is refused if this is no longer the current epoch
      * @param force whether to reset even though nodes are running
      * @param reason the user's reason for the reset, which is written to the audit log
-     * @throws ActionRefusedException if the reset is refused or cannot be made
+     * @throws ChangeRefusedException if the reset is refused or cannot be made
      */
     public void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
-            throws ActionRefusedException {
+            throws ChangeRefusedException {
         actions.submit(permittedAction(actor, namespace)
                 .setResetBootstrap(BootstrapReset.newBuilder()
                         .setEpoch(epoch)
@@ -75,7 +75,7 @@ public final class RegistryFacade {
                         .setReason(reason)));
     }
 
-    private AdministratorAction.Builder permittedAction(Actor actor, String namespace) throws ActionRefusedException {
+    private AdministratorAction.Builder permittedAction(Actor actor, String namespace) throws ChangeRefusedException {
         access.require(Role.OPERATOR, namespace);
         return AdministratorAction.newBuilder()
                 .setNamespace(namespace)

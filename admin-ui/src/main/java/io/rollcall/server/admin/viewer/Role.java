@@ -26,12 +26,4 @@ public enum Role {
                 .filter(role -> role.label().equals(label))
                 .findFirst();
     }
-
-    Role higher(Role other) {
-        return includes(other) ? this : other;
-    }
-
-    boolean includes(Role other) {
-        return compareTo(other) >= 0;
-    }
 }

@@ -1,8 +1,9 @@
 package io.rollcall.server.admin.viewer;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.access.https.limits.Requester;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -69,8 +70,10 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
     /** Combines this instance with another. In each namespace, the result has the higher of the two roles. */
     public RoleBindings union(RoleBindings other) {
         SortedMap<String, Role> merged = new TreeMap<>(namespaces);
-        other.namespaces.forEach((name, role) -> merged.merge(name, role, Role::higher));
-        return new RoleBindings(higher(everywhere, other.everywhere), merged);
+        other.namespaces.forEach((name, role) -> merged.merge(name, role, Comparators::max));
+        Role highest =
+                other.everywhere == null || includes(everywhere, other.everywhere) ? everywhere : other.everywhere;
+        return new RoleBindings(highest, merged);
     }
 
     /** Returns whether the user has a role in this particular namespace, as opposed to a role in all namespaces. */
@@ -83,13 +86,6 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
         SortedMap<String, Role> remaining = new TreeMap<>(namespaces);
         remaining.remove(namespace);
         return new RoleBindings(everywhere, remaining);
-    }
-
-    private static @Nullable Role higher(@Nullable Role first, @Nullable Role other) {
-        if (first == null) {
-            return other;
-        }
-        return other == null ? first : first.higher(other);
     }
 
     /**
@@ -111,9 +107,9 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
     }
 
     /** Refuses an action unless {@link #allows} permits it. */
-    void require(Role required, String namespace) throws ActionRefusedException {
+    void require(Role required, String namespace) throws ChangeRefusedException {
         if (!allows(required, namespace)) {
-            throw new ActionRefusedException(missingRoleMessage(required, namespace));
+            throw ChangeRefusedException.withMessage("refused", missingRoleMessage(required, namespace));
         }
     }
 
@@ -129,7 +125,7 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
     }
 
     private static boolean includes(@Nullable Role role, Role required) {
-        return role != null && role.includes(required);
+        return role != null && role.compareTo(required) >= 0;
     }
 
     /** Returns whether the user has the administrator role in at least one namespace. */

@@ -27,7 +27,7 @@ class SessionsTest {
         Clock clock = Clock.systemUTC();
         Sessions sessions = new Sessions(
                 store,
-                Accounts.open(store, directory, "localhost", Optional.empty(), random, clock),
+                new Accounts(store, directory, "localhost", Optional.empty(), random, clock),
                 "1",
                 random,
                 clock);

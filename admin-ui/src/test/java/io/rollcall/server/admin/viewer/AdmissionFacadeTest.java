@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.access.limits.NamespaceQuotas;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
@@ -18,6 +17,7 @@ import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -166,12 +166,12 @@ class AdmissionFacadeTest {
     }
 
     private interface Action {
-        void run() throws IOException, ActionRefusedException;
+        void run() throws IOException, ChangeRefusedException;
     }
 
     private static void assertRefused(String expectedMessage, Action action) {
         assertThatThrownBy(action::run)
-                .isInstanceOf(ActionRefusedException.class)
+                .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageStartingWith("Nothing was changed: ")
                 .hasMessageContaining(expectedMessage);
     }

@@ -3,11 +3,11 @@ package io.rollcall.server.admin.viewer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.CertificateBlock;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.ManagedNamespace;
@@ -59,7 +59,7 @@ class FacadeRolesTest {
     @Test
     void i1_everyChange_requiresItsRole() {
         checkChanges(Role.OPERATOR, access -> new RegistryFacade(null, access));
-        checkChanges(Role.ADMINISTRATOR, access -> new AdminFacade.Factory(null).forRoles(access));
+        checkChanges(Role.ADMINISTRATOR, access -> AdminFacade.Factory.of(null).forRoles(access));
         checkChanges(Role.ADMINISTRATOR, access -> new AdmissionFacade(null, null, null, null, access));
         checkChanges(Role.ADMINISTRATOR, access -> new EnrollmentFacade(null, null, null, access));
     }
@@ -69,7 +69,7 @@ class FacadeRolesTest {
                 facades.apply(RoleBindings.everywhere(required == Role.OPERATOR ? Role.VIEWER : Role.OPERATOR));
         Stream<Method> changes = Stream.of(withLowerRole.getClass().getMethods())
                 .filter(method -> List.of(method.getParameterTypes()).contains(Actor.class)
-                        || List.of(method.getExceptionTypes()).contains(ActionRefusedException.class));
+                        || List.of(method.getExceptionTypes()).contains(ChangeRefusedException.class));
 
         assertThat(changes).isNotEmpty().allSatisfy(change -> {
             boolean isGatewayWide = GATEWAY_WIDE.contains(change.getName());

@@ -7,7 +7,6 @@ import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.admin.backend.RegistryActions;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
@@ -20,6 +19,7 @@ import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
@@ -97,26 +97,26 @@ class RegistryActionsTest {
             assertThat(identity.address()).isEqualTo("10.4.7.2");
         });
         assertThatThrownBy(() -> facade.evictNode(ANA, "alpha", 1))
-                .isInstanceOf(ActionRefusedException.class)
+                .isInstanceOf(ChangeRefusedException.class)
                 .hasMessage("Node 1 no longer exists.");
     }
 
     @Test
     void aReset_needsForceWhileNodesAreRunning_andWorksOncePerEpoch() throws Exception {
         assertThatThrownBy(() -> facade.resetBootstrap(ANA, "alpha", 1, false, "moved"))
-                .isInstanceOf(ActionRefusedException.class)
+                .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("2 nodes are still running");
         facade.resetBootstrap(ANA, "alpha", 1, true, "moved");
         assertThat(state().bootstrap().epoch()).isEqualTo(2);
         assertThatThrownBy(() -> facade.resetBootstrap(ANA, "alpha", 1, true, "moved"))
-                .isInstanceOf(ActionRefusedException.class)
+                .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("epoch: 1 (expected: 2");
     }
 
     @Test
     void anUnknownNamespace_isRefusedWithoutAnInternalError() {
         assertThatThrownBy(() -> facade.evictNode(ANA, "no such name", 1))
-                .isInstanceOf(ActionRefusedException.class)
+                .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("the namespace is no longer served");
     }
 

@@ -4,10 +4,10 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.SessionEnd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +39,7 @@ public final class FakeGateway implements AutoCloseable {
 
     private final FakeNamespace namespace = new FakeNamespace();
     private final FaultInjection faults = new FaultInjection();
-    private final FakeStreams streams = new FakeStreams(namespace, faults);
+    private final FakeService service = new FakeService(namespace, faults);
     private final Server server;
     private final int port;
     private volatile Duration delay = Duration.ZERO;
@@ -47,8 +47,8 @@ public final class FakeGateway implements AutoCloseable {
     private FakeGateway(ServerBuilder<?> builder) {
         try {
             server = builder.directExecutor()
-                    .callExecutor(new DelayingExecutors())
-                    .addService(new FakeService(namespace, faults, streams))
+                    .callExecutor(this::delayingExecutor)
+                    .addService(service)
                     .build()
                     .start();
             port = server.getPort();
@@ -158,12 +158,12 @@ public final class FakeGateway implements AutoCloseable {
 
     /** Fails every open watch stream with UNAVAILABLE. */
     public void breakWatches() {
-        namespace.breakWatches();
+        namespace.withFeed(FakeFeed::breakAll);
     }
 
     /** Discards the change history, so that a watcher that resumes from an earlier revision receives a snapshot. */
     public void compactHistory() {
-        namespace.compactHistory();
+        namespace.withFeed(FakeFeed::compact);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class FakeGateway implements AutoCloseable {
      * gateway never omits a change.
      */
     public void skipChange() {
-        namespace.skipChange();
+        namespace.withFeed(FakeFeed::skipNext);
     }
 
     /** Refuses every call until {@link #recover} is called. */
@@ -202,26 +202,6 @@ public final class FakeGateway implements AutoCloseable {
         this.delay = delay;
     }
 
-    /**
-     * Starts each call immediately, and delays the callbacks that follow. gRPC delivers the request only after the call
-     * has started, so a delayed start could apply the delay twice.
-     */
-    private final class DelayingExecutors implements ServerCallExecutorSupplier {
-        @Override
-        public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-            AtomicBoolean isStarting = new AtomicBoolean(true);
-            return work -> {
-                Duration wait = delay;
-                if (isStarting.getAndSet(false) || wait.isZero()) {
-                    work.run();
-                } else {
-                    CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS)
-                            .execute(work);
-                }
-            };
-        }
-    }
-
     /** Executes the next {@code count} calls, but fails them with UNAVAILABLE as if the replies were lost. */
     public void loseReplies(int count) {
         faults.loseReplies(count);
@@ -234,17 +214,17 @@ public final class FakeGateway implements AutoCloseable {
 
     /** Sets whether heartbeat streams are supported. A legacy gateway supports only unary heartbeats. */
     public void serveStreams(boolean served) {
-        streams.setSupported(served);
+        service.serveStreams(served);
     }
 
     /** Breaks the open heartbeat streams without affecting any lease. */
     public void breakStreams() {
-        streams.breakAll(null);
+        service.breakStreams(null);
     }
 
     /** Breaks the open heartbeat streams, and sends the given retry delay to their clients. */
     public void breakStreams(Duration retryAfter) {
-        streams.breakAll(retryAfter);
+        service.breakStreams(retryAfter);
     }
 
     /** Clears injected refusals, stalls, delays and lost replies, so that calls succeed again. */
@@ -258,12 +238,12 @@ public final class FakeGateway implements AutoCloseable {
      * were lost are included.
      */
     public List<Long> incarnations(int nodeId) {
-        return namespace.incarnations(nodeId);
+        return namespace.registrations(nodeId, RegisterNodeRequest::getIncarnation);
     }
 
     /** Returns the {@code member_of_epoch} field of each RegisterNode request that the node has sent, oldest first. */
     public List<Long> claimedEpochs(int nodeId) {
-        return namespace.claimedEpochs(nodeId);
+        return namespace.registrations(nodeId, RegisterNodeRequest::getMemberOfEpoch);
     }
 
     /** Returns the number of heartbeats from the node that this gateway has acknowledged. */
@@ -286,12 +266,12 @@ public final class FakeGateway implements AutoCloseable {
 
     /** Returns the number of heartbeat streams that clients requested, including refused streams. */
     public int requestedStreamCount() {
-        return streams.requestedCount();
+        return service.requestedStreamCount();
     }
 
     /** Returns the number of open heartbeat streams. */
     public int openStreamCount() {
-        return streams.open();
+        return service.openStreamCount();
     }
 
     /** Returns whether the node is currently registered. */
@@ -308,5 +288,22 @@ public final class FakeGateway implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * Starts each call immediately, and delays the callbacks that follow. gRPC delivers the request only after the call
+     * has started, so a delayed start could apply the delay twice.
+     */
+    private <Q, R> Executor delayingExecutor(ServerCall<Q, R> call, Metadata headers) {
+        AtomicBoolean isStarting = new AtomicBoolean(true);
+        return work -> {
+            Duration wait = delay;
+            if (isStarting.getAndSet(false) || wait.isZero()) {
+                work.run();
+            } else {
+                CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS)
+                        .execute(work);
+            }
+        };
     }
 }

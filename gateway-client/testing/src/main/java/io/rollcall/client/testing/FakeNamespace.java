@@ -34,6 +34,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +87,10 @@ final class FakeNamespace {
             throw new IllegalStateException("no snapshot was saved; call saveSnapshot() first");
         }
         branch++;
+        restore(saved);
+    }
+
+    private void restore(Snapshot saved) {
         feed.breakAll();
         feed.restore(saved.history());
         nodes.clear();
@@ -195,16 +201,9 @@ final class FakeNamespace {
         feed.sendProgress(header());
     }
 
-    synchronized void breakWatches() {
-        feed.breakAll();
-    }
-
-    synchronized void compactHistory() {
-        feed.compact();
-    }
-
-    synchronized void skipChange() {
-        feed.skipNext();
+    /** Runs the action under the lock that guards the feed. */
+    synchronized void withFeed(Consumer<FakeFeed> action) {
+        action.accept(feed);
     }
 
     private void publish(WatchChange.Builder change) {
@@ -272,28 +271,14 @@ final class FakeNamespace {
     }
 
     synchronized void loseState() {
-        feed.compact();
-        feed.breakAll();
-        nodes.clear();
-        endedSessions.clear();
         registry++;
-        revision = 0;
-        term = 0;
-        leader = NO_NODE;
-        bootstrap = FakeBootstrap.open(1);
+        restore(new Snapshot(Map.of(), Map.of(), List.of(), 0, 0, NO_NODE, FakeBootstrap.open(1)));
     }
 
-    synchronized List<Long> incarnations(int nodeId) {
+    synchronized List<Long> registrations(int nodeId, Function<RegisterNodeRequest, Long> field) {
         return registerRequests.stream()
                 .filter(request -> request.getNodeId() == nodeId)
-                .map(RegisterNodeRequest::getIncarnation)
-                .toList();
-    }
-
-    synchronized List<Long> claimedEpochs(int nodeId) {
-        return registerRequests.stream()
-                .filter(request -> request.getNodeId() == nodeId)
-                .map(RegisterNodeRequest::getMemberOfEpoch)
+                .map(field)
                 .toList();
     }
 

@@ -1,106 +1,140 @@
 package io.rollcall.client.testing;
 
+import io.grpc.BindableService;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceImplBase;
-import io.rollcall.v1.GetLeaderRequest;
-import io.rollcall.v1.GetLeaderResponse;
-import io.rollcall.v1.GetNodesRequest;
-import io.rollcall.v1.GetNodesResponse;
-import io.rollcall.v1.GetStatsRequest;
-import io.rollcall.v1.GetStatsResponse;
-import io.rollcall.v1.HealthCheckRequest;
-import io.rollcall.v1.HealthCheckResponse;
+import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
-import io.rollcall.v1.RegisterNodeRequest;
-import io.rollcall.v1.RegisterNodeResponse;
-import io.rollcall.v1.RemoveNodeRequest;
-import io.rollcall.v1.RemoveNodeResponse;
-import io.rollcall.v1.ReportReadyRequest;
-import io.rollcall.v1.ReportReadyResponse;
-import io.rollcall.v1.RequestEpochRequest;
-import io.rollcall.v1.RequestEpochResponse;
-import io.rollcall.v1.UpdateLeaderRequest;
-import io.rollcall.v1.UpdateLeaderResponse;
 import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fake gateway's gRPC service. Each call is delegated to the {@link FakeNamespace}, unless a test has injected a
  * fault. All methods except ResetBootstrap are implemented.
  */
-final class FakeService extends GatewayServiceImplBase {
-
+final class FakeService implements BindableService {
     private final FakeNamespace namespace;
     private final FaultInjection faults;
-    private final FakeStreams streams;
+    private final List<FakeStream> streams = new CopyOnWriteArrayList<>();
+    private volatile boolean servesStreams = true;
 
-    FakeService(FakeNamespace namespace, FaultInjection faults, FakeStreams streams) {
+    FakeService(FakeNamespace namespace, FaultInjection faults) {
         this.namespace = namespace;
         this.faults = faults;
-        this.streams = streams;
     }
 
     @Override
-    public void registerNode(RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> responseObserver) {
-        faults.respond(responseObserver, () -> namespace.register(request));
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(GatewayServiceGrpc.SERVICE_NAME)
+                .addMethod(GatewayServiceGrpc.getRegisterNodeMethod(), unary(namespace::register))
+                .addMethod(GatewayServiceGrpc.getReportReadyMethod(), unary(namespace::reportReady))
+                .addMethod(GatewayServiceGrpc.getRequestEpochMethod(), unary(namespace::requestEpoch))
+                .addMethod(GatewayServiceGrpc.getHeartbeatMethod(), unary(namespace::heartbeat))
+                .addMethod(GatewayServiceGrpc.getRemoveNodeMethod(), unary(namespace::remove))
+                .addMethod(GatewayServiceGrpc.getUpdateLeaderMethod(), unary(namespace::updateLeader))
+                .addMethod(GatewayServiceGrpc.getGetNodesMethod(), unary(namespace::nodes))
+                .addMethod(GatewayServiceGrpc.getGetLeaderMethod(), unary(request -> namespace.leader()))
+                .addMethod(GatewayServiceGrpc.getGetStatsMethod(), unary(request -> namespace.stats()))
+                .addMethod(GatewayServiceGrpc.getHealthCheckMethod(), unary(request -> namespace.health()))
+                .addMethod(GatewayServiceGrpc.getKeepAliveMethod(), ServerCalls.asyncBidiStreamingCall(this::keepAlive))
+                .addMethod(GatewayServiceGrpc.getWatchNodesMethod(), ServerCalls.asyncServerStreamingCall(this::watch))
+                .build();
     }
 
-    @Override
-    public void reportReady(ReportReadyRequest request, StreamObserver<ReportReadyResponse> responseObserver) {
-        faults.respond(responseObserver, () -> namespace.reportReady(request));
+    private <Q, R> ServerCallHandler<Q, R> unary(Function<Q, R> handler) {
+        return ServerCalls.asyncUnaryCall((request, reply) -> faults.respond(reply, () -> handler.apply(request)));
     }
 
-    @Override
-    public void requestEpoch(RequestEpochRequest request, StreamObserver<RequestEpochResponse> responseObserver) {
-        faults.respond(responseObserver, () -> namespace.requestEpoch(request));
-    }
-
-    @Override
-    public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> responseObserver) {
-        faults.respond(responseObserver, () -> namespace.heartbeat(request));
-    }
-
-    @Override
-    public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> responseObserver) {
-        return streams.open(responseObserver);
-    }
-
-    @Override
-    public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> responseObserver) {
-        faults.respond(responseObserver, () -> namespace.remove(request));
-    }
-
-    @Override
-    public void updateLeader(UpdateLeaderRequest request, StreamObserver<UpdateLeaderResponse> responseObserver) {
-        faults.respond(responseObserver, () -> namespace.updateLeader(request));
-    }
-
-    @Override
-    public void getLeader(GetLeaderRequest request, StreamObserver<GetLeaderResponse> responseObserver) {
-        faults.respond(responseObserver, namespace::leader);
-    }
-
-    @Override
-    public void getNodes(GetNodesRequest request, StreamObserver<GetNodesResponse> responseObserver) {
-        faults.respond(responseObserver, () -> namespace.nodes(request));
-    }
-
-    @Override
-    public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> responseObserver) {
-        faults.respond(responseObserver, namespace::stats);
-    }
-
-    @Override
-    public void watchNodes(WatchNodesRequest request, StreamObserver<WatchNodesResponse> responseObserver) {
-        if (faults.admits(responseObserver)) {
-            namespace.watch(request, (ServerCallStreamObserver<WatchNodesResponse>) responseObserver);
+    private void watch(WatchNodesRequest request, StreamObserver<WatchNodesResponse> reply) {
+        if (faults.admits(reply)) {
+            namespace.watch(request, (ServerCallStreamObserver<WatchNodesResponse>) reply);
         }
     }
 
-    @Override
-    public void healthCheck(HealthCheckRequest request, StreamObserver<HealthCheckResponse> responseObserver) {
-        faults.respond(responseObserver, namespace::health);
+    private StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> responseObserver) {
+        FakeStream stream = new FakeStream(responseObserver);
+        streams.add(stream);
+        if (!servesStreams) {
+            stream.fail(FaultInjection.refusal(Status.Code.UNIMPLEMENTED, ""));
+        }
+        return stream;
+    }
+
+    void serveStreams(boolean served) {
+        servesStreams = served;
+    }
+
+    /**
+     * Fails all open streams with UNAVAILABLE.
+     *
+     * @param retryAfter the retry delay to send to the clients, or null to send none
+     */
+    void breakStreams(@Nullable Duration retryAfter) {
+        streams.forEach(
+                stream -> stream.fail(FaultInjection.refusal(Status.Code.UNAVAILABLE, "STREAM_BROKEN", retryAfter)));
+    }
+
+    int requestedStreamCount() {
+        return streams.size();
+    }
+
+    int openStreamCount() {
+        return (int) streams.stream().filter(FakeStream::isOpen).count();
+    }
+
+    /**
+     * The server side of one heartbeat stream. Delegates each heartbeat to the {@link FakeNamespace}, unless a fault is
+     * injected. Guarded by {@code this}.
+     */
+    private final class FakeStream implements StreamObserver<HeartbeatRequest> {
+
+        private final StreamObserver<HeartbeatResponse> responseObserver;
+        private boolean closed;
+
+        FakeStream(StreamObserver<HeartbeatResponse> responseObserver) {
+            this.responseObserver = responseObserver;
+        }
+
+        @Override
+        public synchronized void onNext(HeartbeatRequest request) {
+            if (!closed) {
+                closed = faults.respondOnStream(responseObserver, () -> namespace.heartbeat(request));
+            }
+        }
+
+        @Override
+        public synchronized void onError(Throwable cause) {
+            closed = true;
+        }
+
+        @Override
+        public synchronized void onCompleted() {
+            if (!closed) {
+                closed = true;
+                responseObserver.onCompleted();
+            }
+        }
+
+        synchronized void fail(StatusRuntimeException error) {
+            if (!closed) {
+                closed = true;
+                responseObserver.onError(error);
+            }
+        }
+
+        synchronized boolean isOpen() {
+            return !closed;
+        }
     }
 }

@@ -11,7 +11,6 @@ import io.grpc.stub.StreamObserver;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.RegisterNodeResponse;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +73,7 @@ final class FaultInjection {
     }
 
     synchronized <R> void respond(StreamObserver<R> responseObserver, Supplier<R> handler) {
-        if (send(responseObserver, handler)) {
+        if (send(responseObserver, handler) != null) {
             responseObserver.onCompleted();
         }
     }
@@ -85,39 +84,12 @@ final class FaultInjection {
      */
     synchronized boolean respondOnStream(
             StreamObserver<HeartbeatResponse> responseObserver, Supplier<HeartbeatResponse> handler) {
-        AtomicReference<String> status = new AtomicReference<>("");
-        boolean sent = send(responseObserver, () -> {
-            HeartbeatResponse response = handler.get();
-            status.set(response.getStatus());
-            return response;
-        });
-        if (sent && !"acknowledged".equals(status.get())) {
+        HeartbeatResponse sent = send(responseObserver, handler);
+        if (sent != null && !sent.getStatus().equals("acknowledged")) {
             responseObserver.onCompleted();
             return true;
         }
-        return !sent && !stalled;
-    }
-
-    /**
-     * Runs the handler and sends its response. Returns true if the response was sent, or false if the call failed or is
-     * stalled.
-     */
-    private <R> boolean send(StreamObserver<R> responseObserver, Supplier<R> handler) {
-        if (!admits(responseObserver)) {
-            return false;
-        }
-        try {
-            R reply = handler.get();
-            if (shouldLose(reply)) {
-                responseObserver.onError(refusal(Status.Code.UNAVAILABLE, "REPLY_LOST"));
-                return false;
-            }
-            responseObserver.onNext(reply);
-            return true;
-        } catch (StatusRuntimeException e) {
-            responseObserver.onError(e);
-            return false;
-        }
+        return sent == null && !stalled;
     }
 
     private boolean shouldLose(Object reply) {
@@ -162,5 +134,24 @@ final class FaultInjection {
      */
     private static long pushbackMillis(Duration delay) {
         return delay.toSeconds() >= Integer.MAX_VALUE / 1_000 ? Integer.MAX_VALUE : delay.toMillis();
+    }
+
+    /** Returns the reply that was sent, or null if the call has failed or is stalled. */
+    private <R> @Nullable R send(StreamObserver<R> responseObserver, Supplier<R> handler) {
+        if (!admits(responseObserver)) {
+            return null;
+        }
+        try {
+            R reply = handler.get();
+            if (shouldLose(reply)) {
+                responseObserver.onError(refusal(Status.Code.UNAVAILABLE, "REPLY_LOST"));
+                return null;
+            }
+            responseObserver.onNext(reply);
+            return reply;
+        } catch (StatusRuntimeException e) {
+            responseObserver.onError(e);
+            return null;
+        }
     }
 }

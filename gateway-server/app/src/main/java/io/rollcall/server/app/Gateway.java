@@ -94,8 +94,10 @@ public final class Gateway implements AutoCloseable {
         ReloadOrder reloadOrder = new ReloadOrder(base, OwnCertificates.issue(config, clock));
 
         Cluster cluster = lifecycle.register(Cluster.open(base, data.path()));
-        RegistryStore store = dependencies.storeDecorator.apply(cluster.registryStore());
-        RecordStore records = dependencies.recordDecorator.apply(cluster.recordStore());
+        RegistryStore store =
+                dependencies.storeDecorator.apply(cluster.storage().registry());
+        RecordStore records =
+                dependencies.recordDecorator.apply(cluster.storage().records());
         Audit audit = cluster.audit();
         audit.trail().onEvent(changes::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
@@ -119,7 +121,7 @@ public final class Gateway implements AutoCloseable {
         nodes = RegistryPart.open(
                 base,
                 store,
-                cluster.auditSink(),
+                cluster.storage().auditSink(),
                 access.policies().served(),
                 config.settings().leases(quotas::leaseTiming),
                 namespace -> quotas.of(namespace).watchers(),

@@ -32,11 +32,11 @@ class ClusterRoutesTest {
     @Test
     void everyClusterOnlyRoute_hasAPermissionTest(@TempDir Path directory) throws Exception {
         try (GatewayFixture standalone = GatewayFixture.with(directory, NAMESPACES, Map.of())) {
-            Set<String> common = standalone.console.routes();
-            assertThat(fixture.console.routes())
+            Set<String> common = ConsoleEndpoints.routes(standalone.console);
+            assertThat(ConsoleEndpoints.routes(fixture.console))
                     .as("the tests of all routes run only in a cluster")
                     .containsAll(common);
-            assertThat(Sets.difference(fixture.console.routes(), common))
+            assertThat(Sets.difference(ConsoleEndpoints.routes(fixture.console), common))
                     .as("test the permissions of a new route in this class, and then list it here")
                     .containsExactlyInAnyOrder(
                             "GET /gateways",

@@ -56,7 +56,7 @@ class FirstAdministratorTest extends GatewayConsoleTest {
         assertThat(response.headers().firstValue("Location"))
                 .hasValueSatisfying(location -> assertThat(location).endsWith("/password?next=%2Fnamespaces%2Falpha"));
 
-        for (String path : fixture.console.paths()) {
+        for (String path : ConsoleEndpoints.paths(fixture.console)) {
             if (path.startsWith("/assets")
                     || path.contains("*")
                     || path.equals("/password")
@@ -130,7 +130,7 @@ class FirstAdministratorTest extends GatewayConsoleTest {
         String first = store.get(Kind.ACCOUNT, "admin");
         FakeRecordStore shared = new FakeRecordStore();
         shared.beforeNextCommit(() -> shared.put(Kind.ACCOUNT, "admin", first));
-        Accounts second = Accounts.open(
+        Accounts second = new Accounts(
                 shared,
                 directory.resolve("second"),
                 "localhost",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.testing.BadFile;
@@ -194,7 +195,7 @@ class NamespaceChangesTest extends GatewayConsoleTest {
 
     private void setCrl(int number, int blankLines) {
         definition.put("crl", "crl.pem");
-        String crl = fixture.certs.namespace("alpha").issuer().numberedRevocationList(number);
+        String crl = TestCrls.numbered(fixture.certs.namespace("alpha").issuer(), number);
         files.put("crl.pem", (crl + "\n".repeat(blankLines)).getBytes(UTF_8));
     }
 

@@ -94,10 +94,10 @@ class TenantIsolationTest extends GatewayConsoleTest {
     @InCluster
     void i1_noRoute_leaksDataOfAnotherTenant() throws Exception {
         assertThat(globalAdmin.get("/namespaces/" + OTHER).body()).contains(MARKER, Integer.toString(NODE));
-        assertThat(fixture.console.paths()).contains("/gateways");
+        assertThat(ConsoleEndpoints.paths(fixture.console)).contains("/gateways");
         Map<String, String> events =
                 Map.of(OTHER, fixture.eventId("namespace=" + OTHER), "alpha", fixture.eventId("namespace=alpha"));
-        for (String route : fixture.console.paths()) {
+        for (String route : ConsoleEndpoints.paths(fixture.console)) {
             if (SKIPPED_ROUTES.contains(route) || route.contains("*")) {
                 continue;
             }
@@ -234,7 +234,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     @Test
     @InCluster
     void i1_noResponse_dependsOnOtherTenants() throws Exception {
-        List<String> paths = fixture.console.paths().stream()
+        List<String> paths = ConsoleEndpoints.paths(fixture.console).stream()
                 .filter(route -> !SKIPPED_ROUTES.contains(route) && !route.matches(".*\\*.*|/api/.*/events"))
                 .flatMap(route -> Stream.of("alpha", "third").map(name -> route.replace("{name}", name)
                         .replace("{event}", name + "-1")

@@ -78,7 +78,7 @@ class UnauthenticatedClientsTest {
      */
     @Test
     void everyRouteAndMethod_requiresASessionOrToken() throws IOException {
-        Set<String> paths = fixture.console.paths();
+        Set<String> paths = ConsoleEndpoints.paths(fixture.console);
         assertThat(paths).contains("/livez", "/", "/account", "/api/v1/events", "/gateways");
         for (String path : paths) {
             String concrete = path.replaceAll("\\{\\w+}|\\*", "x");

@@ -76,15 +76,7 @@ public final class ApiPart {
                 base.threads().timers,
                 base.clock(),
                 base.ticker()));
-        metrics = new GatewayMetrics(
-                registry,
-                access.connections(),
-                access.policies(),
-                access.tokens(),
-                xds,
-                audit,
-                base.alarms(),
-                base.clock());
+        metrics = new GatewayMetrics(base, registry, access, xds, audit);
         base.lifecycle().register(metrics);
         nodePort = new NodePort(base, service, xds, access, quotas, registry, forwarding, serving, metrics, audit);
         base.lifecycle().register(nodePort);

@@ -1,6 +1,7 @@
 package io.rollcall.server.api;
 
 import static io.grpc.stub.ServerCalls.asyncBidiStreamingCall;
+import static io.grpc.stub.ServerCalls.asyncServerStreamingCall;
 import static io.grpc.stub.ServerCalls.asyncUnaryCall;
 
 import com.github.benmanes.caffeine.cache.Ticker;
@@ -9,11 +10,16 @@ import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.access.admission.MethodTraffic;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.api.health.Readiness;
+import io.rollcall.server.api.heartbeat.HeartbeatMessages;
 import io.rollcall.server.api.heartbeat.HeartbeatService;
 import io.rollcall.server.api.registry.ClusterChecks;
 import io.rollcall.server.api.registry.EncodedReplies;
 import io.rollcall.server.api.registry.LeaderService;
+import io.rollcall.server.api.registry.NodeLists;
+import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.api.registry.RegistryService;
+import io.rollcall.server.api.registry.ReplyEnvelope;
+import io.rollcall.server.api.watch.ChangeMessages;
 import io.rollcall.server.api.watch.WatchService;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.LeaseSettings;
@@ -30,6 +36,7 @@ import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * Binds each method of the gRPC service to the class that implements it. RegisterNode, GetNodes and WatchNodes reply
@@ -58,14 +65,20 @@ public final class GatewayService implements BindableService {
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         SplitDetector splits = nodes.splits();
         threads.repeat(new ClusterChecks(registry, splits)::run, ClusterChecks.INTERVAL);
+        RegistryMessages messages = new RegistryMessages(leases, clock);
+        NodeLists lists = new NodeLists(messages, ticker);
+        ReplyEnvelope envelope = new ReplyEnvelope(registry.id(), registry.freshness());
+        Instant startedAt = clock.instant();
         this.registry = new RegistryService(
-                registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker);
-        this.leader = new LeaderService(registry, leases, nodes.claims(), splits, threads.lists, clock);
+                registry, renewer, settings, quotas, lostBranches, threads.lists, lists, envelope, clock, startedAt);
+        this.leader = new LeaderService(registry, nodes.claims(), splits, messages, envelope, threads.lists, clock);
+        HeartbeatMessages replies = new HeartbeatMessages(registry, nodes.duplicates(), envelope);
         this.heartbeats =
-                new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), nodes.duplicates(), threads.lists);
-        this.watch = new WatchService(registry, nodes.feed(), lostBranches, leases, clock, ticker);
+                new HeartbeatService(renewer, forwarding.noOwnerRetry(), replies, registry.freshness(), threads.lists);
+        this.watch = new WatchService(
+                registry, nodes.feed(), lostBranches, lists, new ChangeMessages(messages, ticker), envelope);
         this.health =
-                new HealthService(registry, readiness, tenants.enrollment().rollout(), clock);
+                new HealthService(registry, readiness, tenants.enrollment().rollout(), envelope, clock);
     }
 
     public LeaseRenewer renewer() {
@@ -89,13 +102,13 @@ public final class GatewayService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return EncodedReplies.of(GatewayServiceGrpc.getServiceDescriptor())
-                .unary(GatewayServiceGrpc.getRegisterNodeMethod(), registry::registerNode)
+        return new EncodedReplies(GatewayServiceGrpc.getServiceDescriptor())
+                .encoded(GatewayServiceGrpc.getRegisterNodeMethod(), asyncUnaryCall(registry::registerNode))
                 .plain(GatewayServiceGrpc.getReportReadyMethod(), asyncUnaryCall(registry::reportReady))
                 .plain(GatewayServiceGrpc.getRequestEpochMethod(), asyncUnaryCall(registry::requestEpoch))
                 .plain(GatewayServiceGrpc.getRecoverClusterMethod(), asyncUnaryCall(registry::recoverCluster))
                 .plain(GatewayServiceGrpc.getRemoveNodeMethod(), asyncUnaryCall(registry::removeNode))
-                .unary(GatewayServiceGrpc.getGetNodesMethod(), registry::getNodes)
+                .encoded(GatewayServiceGrpc.getGetNodesMethod(), asyncUnaryCall(registry::getNodes))
                 .plain(GatewayServiceGrpc.getGetStatsMethod(), asyncUnaryCall(registry::getStats))
                 .plain(GatewayServiceGrpc.getResetBootstrapMethod(), asyncUnaryCall(registry::resetBootstrap))
                 .plain(GatewayServiceGrpc.getGetLeaderMethod(), asyncUnaryCall(leader::getLeader))
@@ -103,7 +116,7 @@ public final class GatewayService implements BindableService {
                 .plain(GatewayServiceGrpc.getHeartbeatMethod(), asyncUnaryCall(heartbeats::heartbeat))
                 .plain(GatewayServiceGrpc.getKeepAliveMethod(), asyncBidiStreamingCall(heartbeats::keepAlive))
                 .plain(GatewayServiceGrpc.getHealthCheckMethod(), asyncUnaryCall(health::healthCheck))
-                .stream(GatewayServiceGrpc.getWatchNodesMethod(), watch::watchNodes)
+                .encoded(GatewayServiceGrpc.getWatchNodesMethod(), asyncServerStreamingCall(watch::watchNodes))
                 .build();
     }
 }

@@ -19,22 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Implements the HealthCheck method, which requires a client certificate but no token. Thread-safe. */
-public final class HealthService {
+public record HealthService(
+        Registry registry, Readiness readiness, Optional<Rollout> rollout, ReplyEnvelope envelope, Clock clock) {
     private static final double MILLIS_PER_SECOND = 1e3;
-
-    private final Registry registry;
-    private final Readiness readiness;
-    private final Optional<Rollout> rollout;
-    private final Clock clock;
-    private final ReplyEnvelope envelope;
-
-    public HealthService(Registry registry, Readiness readiness, Optional<Rollout> rollout, Clock clock) {
-        this.rollout = rollout;
-        this.registry = registry;
-        this.readiness = readiness;
-        this.clock = clock;
-        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
-    }
 
     public void healthCheck(HealthCheckRequest request, StreamObserver<HealthCheckResponse> reply) {
         if (!readiness.isServing()) {

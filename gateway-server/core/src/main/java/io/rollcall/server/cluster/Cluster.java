@@ -8,14 +8,11 @@ import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.cluster.forward.Forwarding;
-import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdException;
-import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -93,20 +90,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
         EtcdClient.open(config).close();
     }
 
-    Audit audit();
-
-    /** Returns the sink that records the registry's changes in the audit log. */
-    default AuditSink auditSink() {
-        return audit().changes();
+    default Audit audit() {
+        return storage().audit();
     }
 
-    RegistryStore registryStore();
-
-    /** Returns the store of accounts, certificate blocks and namespaces. */
-    RecordStore recordStore();
-
-    /** Returns whether the registry survives a restart. */
-    boolean isDurable();
+    Storage storage();
 
     /**
      * Starts to acquire namespaces for the registry. Waits up to 10 seconds until some gateway owns namespaces.

@@ -36,7 +36,6 @@ import io.rollcall.server.cluster.replica.ReplicaTasks;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RestoreRecord;
@@ -50,7 +49,6 @@ import io.rollcall.server.store.etcd.EtcdRecordStore;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.SeenRevision;
-import io.rollcall.server.store.records.RecordStore;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -76,10 +74,8 @@ final class EtcdCluster implements Cluster {
     private final GatewayConfig config;
     private final BasePart base;
     private final Closer resources;
-    private final Audit audit;
-    private final AuditSink auditSink;
+    private final Storage storage;
     private final EtcdStore store;
-    private final EtcdRecordStore recordStore;
     private final MemberPublisher publisher;
     private final OwnershipLoop loop;
     private final PeerDirectory peers;
@@ -103,9 +99,9 @@ final class EtcdCluster implements Cluster {
         PeerPortTls.requireConfigured(config);
         EtcdClient etcd = EtcdClient.open(config);
         resources.register(etcd::close);
-        audit = Audit.open(base, dataDir, null);
+        Audit audit = Audit.open(base, dataDir, null);
         resources.register(audit::close);
-        auditSink = audit.limitWriteTime();
+        AuditSink auditSink = audit.limitWriteTime();
         SecureRandom random = new SecureRandom();
         SeenRevision seen = SeenRevision.in(dataDir, random);
         String self = seen.gateway();
@@ -130,8 +126,9 @@ final class EtcdCluster implements Cluster {
         List<KeyListener> listeners = List.of(membership, absent.listener(), takeovers, slots);
         store = new EtcdStore(etcd, keys, seen, slots, listeners, random, time);
         lease.acquire();
-        recordStore = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
+        EtcdRecordStore recordStore = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(recordStore::close);
+        storage = new Storage(audit, auditSink, store, recordStore);
         // A restore may run on a machine without an audit log, so each gateway records it at its next start.
         Optional<RestoreRecord> restore =
                 RestoreRecord.find(recordStore).filter(found -> found.registry().equals(store.registryId()));
@@ -196,28 +193,8 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public Audit audit() {
-        return audit;
-    }
-
-    @Override
-    public AuditSink auditSink() {
-        return auditSink;
-    }
-
-    @Override
-    public RegistryStore registryStore() {
-        return store;
-    }
-
-    @Override
-    public RecordStore recordStore() {
-        return recordStore;
-    }
-
-    @Override
-    public boolean isDurable() {
-        return true;
+    public Storage storage() {
+        return storage;
     }
 
     @Override
@@ -231,7 +208,7 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports) {
-        PeerNetwork network = new PeerNetwork(base, peers, audit, reports);
+        PeerNetwork network = new PeerNetwork(base, peers, audit(), reports);
         ReplicaComparison replicas = new ReplicaComparison(store.registryId(), store.freshness());
         return new PeerForwarding(base, network, peers, replicas, registry, leases);
     }

@@ -8,7 +8,6 @@ import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.memory.InMemoryStore;
-import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
@@ -18,9 +17,7 @@ import java.security.SecureRandom;
 /** A single gateway, which owns every namespace and keeps its state in its data directory or in memory. */
 final class StandaloneCluster implements Cluster {
     private final Closer resources;
-    private final Audit audit;
-    private final RegistryStore store;
-    private final SqliteRecordStore recordStore;
+    private final Storage storage;
 
     /** @param resources receives everything that this constructor opens, and is closed by {@link #close} */
     StandaloneCluster(BasePart base, Path dataDir, Closer resources) throws IOException {
@@ -30,12 +27,14 @@ final class StandaloneCluster implements Cluster {
         // The embedded store's database also holds the audit log, so the store opens before the log and closes after
         // it.
         SqliteStore embedded = base.config().isEmbedded() ? SqliteStore.open(dataDir, random) : null;
-        store = embedded != null ? embedded : new InMemoryStore(random);
+        RegistryStore store = embedded != null ? embedded : new InMemoryStore(random);
         resources.register(store::close);
-        recordStore = embedded != null ? new SqliteRecordStore(embedded.database()) : SqliteRecordStore.open(dataDir);
+        SqliteRecordStore recordStore =
+                embedded != null ? new SqliteRecordStore(embedded.database()) : SqliteRecordStore.open(dataDir);
         resources.register(recordStore::close);
-        audit = Audit.open(base, dataDir, embedded);
+        Audit audit = Audit.open(base, dataDir, embedded);
         resources.register(audit::close);
+        storage = new Storage(audit, audit.changes(), store, recordStore);
     }
 
     @Override
@@ -46,23 +45,8 @@ final class StandaloneCluster implements Cluster {
     }
 
     @Override
-    public Audit audit() {
-        return audit;
-    }
-
-    @Override
-    public RegistryStore registryStore() {
-        return store;
-    }
-
-    @Override
-    public RecordStore recordStore() {
-        return recordStore;
-    }
-
-    @Override
-    public boolean isDurable() {
-        return store instanceof SqliteStore;
+    public Storage storage() {
+        return storage;
     }
 
     @Override

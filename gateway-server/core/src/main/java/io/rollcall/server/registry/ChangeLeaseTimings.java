@@ -6,10 +6,6 @@ import java.util.Map;
 
 /** Stores new values of {@link Node#timing}, and returns the number of sessions that were still live. */
 public record ChangeLeaseTimings(Map<Session, LeaseTiming> timings) implements Command<Integer> {
-    @Override
-    public String name() {
-        return "ChangeLeaseTimings";
-    }
 
     @Override
     public Integer decide(Draft draft) {

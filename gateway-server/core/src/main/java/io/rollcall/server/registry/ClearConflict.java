@@ -8,10 +8,6 @@ import io.rollcall.server.registry.leader.LeaderRegister;
  * @param expected the leader state in which the conflict was found to be over. If it has changed, nothing happens.
  */
 public record ClearConflict(LeaderRegister expected) implements Command<Boolean> {
-    @Override
-    public String name() {
-        return "ClearConflict";
-    }
 
     @Override
     public Boolean decide(Draft draft) {

@@ -11,10 +11,6 @@ import java.util.Map;
  * @param now the wall-clock time, for display
  */
 public record ClearLeader(String reason, Instant now) implements Command<NamespaceState> {
-    @Override
-    public String name() {
-        return "ClearLeader";
-    }
 
     @Override
     public Map<String, Object> parameters() {

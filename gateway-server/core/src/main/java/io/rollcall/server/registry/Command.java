@@ -32,9 +32,6 @@ public interface Command<R> {
         return false;
     }
 
-    /** Returns the command's name for the audit log. If the command has a gRPC method, this is the method's name. */
-    String name();
-
     /**
      * Returns the command's parameters by name, for the audit log. Values are numbers, strings or booleans, and must
      * not contain secrets.
@@ -60,5 +57,13 @@ public interface Command<R> {
      */
     default Optional<String> rejection(R reply) {
         return Optional.empty();
+    }
+
+    /**
+     * Returns the method that the audit log records for this command, which by default is the name of the class.
+     * Readers of the log depend on it, so a renamed command must override this method.
+     */
+    default String name() {
+        return getClass().getSimpleName();
     }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
  * {@link RegistryStore#resolveCommit}.
  */
 public final class CommitInDoubtException extends IOException {
-    private static final long serialVersionUID = 1;
 
     /** @param message an explanation for the operator */
     public CommitInDoubtException(String message, Throwable cause) {

@@ -18,11 +18,6 @@ import java.util.Map;
 record EraseNamespace(long expectedRevision, boolean isDamaged, Instant now) implements Command<Long> {
 
     @Override
-    public String name() {
-        return "EraseNamespace";
-    }
-
-    @Override
     public Map<String, Object> parameters() {
         return Map.of("first_revision", expectedRevision + 1, "last_revision", revision());
     }

@@ -19,10 +19,6 @@ import java.util.Optional;
  */
 public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long endedEpoch, Instant now)
         implements Command<NamespaceState> {
-    @Override
-    public String name() {
-        return "RecoverCluster";
-    }
 
     @Override
     public Map<String, Object> parameters() {

@@ -56,11 +56,6 @@ public record RegisterNode(
             boolean isNew, boolean isBootstrapNode, Node node, NamespaceState state, boolean isIncarnationOnly) {}
 
     @Override
-    public String name() {
-        return "RegisterNode";
-    }
-
-    @Override
     public boolean isRepeatedIn(NamespaceState state) {
         return state.live(id).filter(this::isSameSession).isPresent();
     }

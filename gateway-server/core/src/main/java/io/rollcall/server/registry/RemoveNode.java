@@ -39,11 +39,6 @@ public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String fa
     public record Removal(boolean found, NamespaceState state) {}
 
     @Override
-    public String name() {
-        return "RemoveNode";
-    }
-
-    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber));
     }

@@ -11,11 +11,6 @@ import java.util.Map;
 public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
 
     @Override
-    public String name() {
-        return "RemoveStoppedNode";
-    }
-
-    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value());
     }

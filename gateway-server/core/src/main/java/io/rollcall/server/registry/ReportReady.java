@@ -26,10 +26,6 @@ public record ReportReady(
         boolean isUnready,
         Instant now)
         implements Command<NamespaceState> {
-    @Override
-    public String name() {
-        return "ReportReady";
-    }
 
     @Override
     public Map<String, Object> parameters() {

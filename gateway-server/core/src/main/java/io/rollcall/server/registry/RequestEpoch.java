@@ -28,11 +28,6 @@ public record RequestEpoch(
     public record Result(NamespaceState state, Optional<EpochWait> remaining, Duration untilProbe) {}
 
     @Override
-    public String name() {
-        return "RequestEpoch";
-    }
-
-    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber));
     }

@@ -17,11 +17,6 @@ public record ResetBootstrap(boolean force, long expectedEpoch, String reason, I
         implements Command<NamespaceState> {
 
     @Override
-    public String name() {
-        return "ResetBootstrap";
-    }
-
-    @Override
     public Map<String, Object> parameters() {
         return Map.of("force", force, "epoch", expectedEpoch, "reason", reason);
     }

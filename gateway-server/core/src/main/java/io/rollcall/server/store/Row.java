@@ -229,7 +229,6 @@ public final class Row<T> {
      * because the JDK's parser is slow: that parser accounted for 25% of the time needed to load a store.
      */
     private static final class InstantDeserializer extends FromStringDeserializer<Instant> {
-        private static final long serialVersionUID = 1;
 
         InstantDeserializer() {
             super(Instant.class);

@@ -5,7 +5,6 @@ import java.io.IOException;
 
 /** Thrown when an operation has failed after it may have changed the store. The operation can safely be repeated. */
 public final class UnfinishedException extends IOException {
-    private static final long serialVersionUID = 1;
 
     /** @param advice a sentence that explains what to do next */
     public UnfinishedException(String operation, IOException cause, String advice) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.testing;
 
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import java.io.IOException;
@@ -86,7 +87,7 @@ public enum BadFile {
         public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             CertificateAuthority foreign =
                     CertificateAuthority.selfSigned(DevCerts.authoritySpec("foreign"), Clock.systemUTC());
-            Files.writeString(crl, foreign.revocationList());
+            Files.writeString(crl, TestCrls.of(foreign));
         }
     };
 

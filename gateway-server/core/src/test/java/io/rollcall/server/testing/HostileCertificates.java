@@ -4,8 +4,6 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.CertificateSpec.KeyUse;
-import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.Credential;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -15,6 +13,8 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 
 /**
  * Client certificates that must fail the TLS handshake. Unless a case states otherwise, the certificate is signed by
@@ -91,13 +91,13 @@ public final class HostileCertificates {
                 issuedByAlpha("a CA certificate", validSpec.asAuthority(0)),
                 issuedByAlpha(
                         "keyUsage allows signing certificates",
-                        validSpec.keyUses(KeyUse.DIGITAL_SIGNATURE, KeyUse.KEY_CERT_SIGN)),
+                        validSpec.keyUses(KeyUsage.digitalSignature, KeyUsage.keyCertSign)),
                 issuedByAlpha(
-                        "keyUsage allows signing CRLs", validSpec.keyUses(KeyUse.DIGITAL_SIGNATURE, KeyUse.CRL_SIGN)),
+                        "keyUsage allows signing CRLs", validSpec.keyUses(KeyUsage.digitalSignature, KeyUsage.cRLSign)),
                 issuedByAlpha("no keyUsage", validSpec.keyUses()),
-                issuedByAlpha("for key agreement only", validSpec.keyUses(KeyUse.KEY_AGREEMENT)),
-                issuedByAlpha("for encryption only", validSpec.keyUses(KeyUse.KEY_ENCIPHERMENT)),
-                issuedByAlpha("for servers only", validSpec.purposes(Purpose.SERVER_AUTH)),
+                issuedByAlpha("for key agreement only", validSpec.keyUses(KeyUsage.keyAgreement)),
+                issuedByAlpha("for encryption only", validSpec.keyUses(KeyUsage.keyEncipherment)),
+                issuedByAlpha("for servers only", validSpec.purposes(KeyPurposeId.id_kp_serverAuth)),
                 issuedByAlpha("expired", validSpec.validity(now.minus(day), now.minusSeconds(1))),
                 issuedByAlpha("not yet valid", validSpec.validity(now.plus(day), now.plus(day.multipliedBy(2)))),
                 issuedByAlpha("notAfter is before notBefore", validSpec.validity(now.plus(day), now.minus(day))));

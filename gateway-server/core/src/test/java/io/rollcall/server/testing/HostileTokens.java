@@ -12,6 +12,7 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.X509CertUtils;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
@@ -491,7 +492,8 @@ public final class HostileTokens {
     }
 
     private String thumbprint() {
-        return node.credential().thumbprint();
+        return X509CertUtils.computeSHA256Thumbprint(node.credential().certificate())
+                .toString();
     }
 
     private Stream<Case> wrongClaimTypes() {

@@ -2,7 +2,6 @@ package io.rollcall.server.app;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.transport.DirectMemory;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Role;
@@ -18,6 +17,7 @@ import io.rollcall.server.base.reload.SimulatedHangUp;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.liveness.LeaseSweeper;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -126,7 +126,7 @@ public final class EmbeddedGateway {
                         namespace.trustOnDisk(), source.ownSettings().get(namespace.name()));
                 enrollment().applyNamespace(EnrollingGateway.ADMIN, definition, false, NamespaceEditor.Step.STORE);
             }
-        } catch (IOException | ActionRefusedException e) {
+        } catch (IOException | ChangeRefusedException e) {
             throw new AssertionError("cannot apply " + file, e);
         }
         // Otherwise the alarm about a gateway without namespaces would stay for up to a second.

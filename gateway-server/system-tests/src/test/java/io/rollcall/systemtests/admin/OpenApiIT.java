@@ -2,6 +2,7 @@ package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.admin.ConsoleEndpoints;
 import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
@@ -64,7 +65,7 @@ class OpenApiIT {
 
     @Test
     void theDocument_hasExactlyTheRoutesOfTheApi() {
-        assertThat(fixture.console.routes())
+        assertThat(ConsoleEndpoints.routes(fixture.console))
                 .filteredOn(route -> route.contains(" /api/"))
                 .map(route -> route.replace(API, " "))
                 .containsExactlyInAnyOrderElementsOf(OpenApi.OPERATIONS.keySet());
@@ -73,7 +74,7 @@ class OpenApiIT {
 
     @Test
     void everyForm_hasAnEquivalentInTheApi() {
-        List<String> forms = fixture.console.routes().stream()
+        List<String> forms = ConsoleEndpoints.routes(fixture.console).stream()
                 .filter(route -> !route.startsWith("GET ") && !route.startsWith("HEAD ") && !route.contains(API))
                 .map(route -> route.replace("POST ", ""))
                 .toList();

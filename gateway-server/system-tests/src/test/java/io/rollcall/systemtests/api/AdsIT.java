@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.envoyproxy.envoy.config.core.v3.Node;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -245,9 +246,9 @@ class AdsIT {
             }
             TenantFiles.write(
                     files.crl,
-                    files.alpha
-                            .issuer()
-                            .revocationList(files.alpha.node(5).credential().certificate()));
+                    TestCrls.of(
+                            files.alpha.issuer(),
+                            files.alpha.node(5).credential().certificate()));
             assertThat(victim.awaitClose()).isEqualTo("UNAUTHENTICATED CREDENTIAL_REVOKED");
             assertThat(sibling.isOpen()).isTrue();
         }

@@ -27,6 +27,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
 import io.rollcall.process.Version;
@@ -488,7 +489,7 @@ class AnyGatewayIT {
         try (InProcessGateway first = first(dir).start()) {
             CertificateAuthority issuer = first.certs().serverIssuer();
             Path firstPeerDir = first.certs().dir().resolve("gateway/peer");
-            Path crl = Files.writeString(dir.resolve("crl.pem"), issuer.revocationList());
+            Path crl = Files.writeString(dir.resolve("crl.pem"), TestCrls.of(issuer));
             write(issuer.certificate(DevCerts.peer("other")), dir);
             String[] options = {
                 "--peer-certificate=" + dir.resolve("cert.pem"),
@@ -502,8 +503,10 @@ class AnyGatewayIT {
                 Instant revokedAt = Instant.now();
                 Files.writeString(
                         crl,
-                        issuer.revocationList(PemFile.certificates("peer-certificate", firstPeerDir.resolve("cert.pem"))
-                                .get(0)));
+                        TestCrls.of(
+                                issuer,
+                                PemFile.certificates("peer-certificate", firstPeerDir.resolve("cert.pem"))
+                                        .get(0)));
                 other.awaitTakeover(revokedAt);
                 first.awaitReadiness(503);
                 first.awaitLogged("has stepped down");

@@ -5,6 +5,7 @@ import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -215,10 +216,10 @@ class ApplyIT {
     }
 
     private String crl(long crlNumber, List<Integer> revokedNodes) {
-        return files.alpha
-                .issuer()
-                .numberedRevocationList(
-                        crlNumber, revokedNodes.stream().map(this::certificate).toArray(X509Certificate[]::new));
+        return TestCrls.numbered(
+                files.alpha.issuer(),
+                crlNumber,
+                revokedNodes.stream().map(this::certificate).toArray(X509Certificate[]::new));
     }
 
     private static void awaitRevocation(LongLivedClient victim) throws Exception {

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.store.etcd.EtcdClient;
+import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.testing.EtcdProcess;
@@ -66,7 +67,7 @@ class EtcdRestoreIT {
 
     private void adopt() throws IOException {
         try (EtcdClient client = StoreInternals.client(etcd)) {
-            new EtcdRegistry(client, "/rollcall/").adopt(new SecureRandom());
+            new EtcdRegistry(client, new EtcdKeys("/rollcall/")).adopt(new SecureRandom());
         }
     }
 

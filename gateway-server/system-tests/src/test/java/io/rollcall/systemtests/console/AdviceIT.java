@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -62,9 +63,9 @@ class AdviceIT {
 
             TenantFiles.write(
                     files.crl,
-                    files.alpha
-                            .issuer()
-                            .revocationList(files.alpha.node(1).credential().certificate()));
+                    TestCrls.of(
+                            files.alpha.issuer(),
+                            files.alpha.node(1).credential().certificate()));
             TenantFiles.write(files.jwks, TenantFiles.EMPTY_KEY_SET);
             TenantFiles.write(
                     files.betaBundle,

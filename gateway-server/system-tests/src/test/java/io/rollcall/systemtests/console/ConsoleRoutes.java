@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.console;
 
+import io.rollcall.server.admin.ConsoleEndpoints;
 import io.rollcall.server.admin.GatewayFixture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ final class ConsoleRoutes {
         Files.createDirectories(scratch);
         try (GatewayFixture fixture = new GatewayFixture(
                 Files.createTempDirectory(scratch, "routes"), GatewayFixture.changesOnlyTimings(1))) {
-            return new TreeSet<>(fixture.console.paths());
+            return new TreeSet<>(ConsoleEndpoints.paths(fixture.console));
         }
     }
 

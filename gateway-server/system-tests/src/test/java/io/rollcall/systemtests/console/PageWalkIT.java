@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.server.admin.ConsoleEndpoints;
 import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
@@ -124,7 +125,7 @@ class PageWalkIT extends ChromiumIT {
         visit("", "/signin");
 
         assertNoProblems();
-        assertThat(fixture.console.paths())
+        assertThat(ConsoleEndpoints.paths(fixture.console))
                 .filteredOn(route -> route.matches("/(?!api/)[^*]*") && !OTHER_ROUTES.contains(route))
                 .allSatisfy(route -> assertThat(visited)
                         .as("a visit to %s", route)

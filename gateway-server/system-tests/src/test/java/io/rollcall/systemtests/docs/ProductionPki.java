@@ -3,6 +3,7 @@ package io.rollcall.systemtests.docs;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NamespaceName;
 import io.rollcall.devcerts.TokenIssuer;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
@@ -63,7 +64,7 @@ final class ProductionPki {
         write(
                 directory.resolve(subdirectory + "/ca.pem"),
                 authority.credential().certificatePem());
-        write(directory.resolve(subdirectory + "/crl.pem"), authority.numberedRevocationList(1));
+        write(directory.resolve(subdirectory + "/crl.pem"), TestCrls.numbered(authority, 1));
     }
 
     /** Issues or renews a node's credentials, and returns their directory. */
@@ -77,7 +78,7 @@ final class ProductionPki {
     }
 
     void revokeNode(String tenant, int id) throws IOException {
-        String list = authorities.get(tenant).numberedRevocationList(2, issued.get(nodeDirectory(tenant, id)));
+        String list = TestCrls.numbered(authorities.get(tenant), 2, issued.get(nodeDirectory(tenant, id)));
         write(directory.resolve(tenant + "/crl.pem"), list);
     }
 

@@ -12,8 +12,8 @@ import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
@@ -562,7 +562,7 @@ class JoinTokenIT {
         problems.forEach((name, message) -> assertThatThrownBy(
                         () -> admin.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE))
                 .as(name)
-                .isInstanceOf(ActionRefusedException.class)
+                .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining(message));
     }
 

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
@@ -298,10 +298,10 @@ class PodEnrollmentIT {
                 rule(keyServer.url(), CA_PEM + CA.credential().keyPem()), "contains a private key");
         problems.forEach((settings, message) -> {
             assertThatThrownBy(() -> configure(settings))
-                    .isInstanceOf(ActionRefusedException.class)
+                    .isInstanceOf(ChangeRefusedException.class)
                     .hasMessageContaining(message);
             assertThatThrownBy(() -> admin.newNamespace(settings))
-                    .isInstanceOf(ActionRefusedException.class)
+                    .isInstanceOf(ChangeRefusedException.class)
                     .hasMessageContaining(message);
         });
     }

@@ -15,7 +15,6 @@ import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -47,6 +46,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -273,7 +273,7 @@ class PeerTlsIT {
                 .isInstanceOf(CredentialsException.class)
                 .hasMessageContainingAll("the namespace's CA certificates", "bundle.pem");
 
-        write(alpha.mint(alpha.nodeSpec(1).purposes(CertificateSpec.Purpose.CLIENT_AUTH)));
+        write(alpha.mint(alpha.nodeSpec(1).purposes(KeyPurposeId.id_kp_clientAuth)));
         assertThatThrownBy(() -> read(dir)).hasMessageContaining("lacks the extended key usage serverAuth");
     }
 

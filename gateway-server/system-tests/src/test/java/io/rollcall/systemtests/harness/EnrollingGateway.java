@@ -3,10 +3,10 @@ package io.rollcall.systemtests.harness;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.join.JoinToken;
-import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
@@ -57,36 +57,36 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
     }
 
     /** Creates a managed namespace with a new name, and returns that name. */
-    public String newNamespace() throws IOException, ActionRefusedException {
+    public String newNamespace() throws IOException, ChangeRefusedException {
         return newNamespace(IssuanceRules.DEFAULT);
     }
 
-    public String newNamespace(IssuanceRules settings) throws IOException, ActionRefusedException {
+    public String newNamespace(IssuanceRules settings) throws IOException, ChangeRefusedException {
         String name = "managed-" + NAMES.incrementAndGet();
         admin().createNamespace(ADMIN, name, settings, NamespaceSettings.NONE);
         return name;
     }
 
     /** Creates a token for the next free node ids. */
-    public JoinToken token(String namespace, int uses) throws IOException, ActionRefusedException {
+    public JoinToken token(String namespace, int uses) throws IOException, ChangeRefusedException {
         return token(namespace, new JoinTokenOptions(null, NodeIdRange.DEFAULT, uses, Duration.ofHours(1)));
     }
 
     /** Creates a token for one identity, such as {@code node/3}. */
-    public JoinToken token(String namespace, String identity) throws IOException, ActionRefusedException {
+    public JoinToken token(String namespace, String identity) throws IOException, ChangeRefusedException {
         return token(namespace, new JoinTokenOptions(IdentityName.parse(identity), null, 1, Duration.ofHours(1)));
     }
 
-    public JoinToken token(String namespace, JoinTokenOptions options) throws IOException, ActionRefusedException {
+    public JoinToken token(String namespace, JoinTokenOptions options) throws IOException, ChangeRefusedException {
         return admin().createJoinToken(ADMIN, namespace, options).token();
     }
 
     /** Revokes an identity, and returns the id of the join token that was revoked with it, if any. */
-    public Optional<String> revoke(String namespace, IdentityName name) throws IOException, ActionRefusedException {
+    public Optional<String> revoke(String namespace, IdentityName name) throws IOException, ChangeRefusedException {
         return admin().revoke(ADMIN, awaitIdentity(namespace, name), "stolen");
     }
 
-    public void forget(String namespace, IdentityName name) throws IOException, ActionRefusedException {
+    public void forget(String namespace, IdentityName name) throws IOException, ChangeRefusedException {
         admin().forget(ADMIN, awaitIdentity(namespace, name));
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.harness;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.base.config.TestSettings;
@@ -60,7 +61,7 @@ public final class TenantFiles {
         betaBundle = files.resolve("beta/ca.pem");
         certificate = files.resolve("gateway/cert.pem");
         key = files.resolve("gateway/key.pem");
-        Files.writeString(crl, alpha.issuer().revocationList());
+        Files.writeString(crl, TestCrls.of(alpha.issuer()));
         Files.writeString(
                 yaml,
                 Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    crl: alpha/crl.pem\n"));

@@ -21,6 +21,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.GrpcLogLevel;
@@ -93,7 +94,7 @@ class ClientFaultsIT {
         revoked = files.alpha.mint(files.alpha.nodeSpec(4));
         TenantFiles.write(
                 files.crl,
-                files.alpha.issuer().revocationList(revoked.credential().certificate()));
+                TestCrls.of(files.alpha.issuer(), revoked.credential().certificate()));
         gateway = files.gateway(dir).start();
         unrelatedCerts = DevCerts.in(dir.resolve("unrelated"));
         unrelatedCerts.issue(NodeRange.parse("alpha:4-4"), NodeRange.parse("gamma:4-4"));

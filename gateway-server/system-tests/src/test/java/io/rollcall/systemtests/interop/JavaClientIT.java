@@ -8,6 +8,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.SessionState;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.systemtests.harness.ClientResources;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -192,7 +193,7 @@ class JavaClientIT {
             node.awaitHeartbeat(observer);
             TenantFiles.write(
                     files.crl,
-                    files.alpha.issuer().revocationList(old.credential().certificate()));
+                    TestCrls.of(files.alpha.issuer(), old.credential().certificate()));
             gateway.sendSighup();
             await("the revocation").until(() -> StatsCalls.refusal(oldConnection.channel())
                     .matches("(UNAUTHENTICATED|UNAVAILABLE).*"));

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rollcall.client.NodeDescription;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -250,9 +251,8 @@ class XdsClientsIT {
 
         TenantFiles.write(
                 files.crl,
-                files.alpha
-                        .issuer()
-                        .revocationList(files.alpha.reader().credential().certificate()));
+                TestCrls.of(
+                        files.alpha.issuer(), files.alpha.reader().credential().certificate()));
         gateway.sendSighup();
         relay.awaitLine("xDS stream failed (clients keep their last known endpoints): gateway " + gateway.target()
                 + " refuses ");

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -95,7 +96,7 @@ class Soak {
     private static void reload(GatewayProcess gateway, TenantFiles files, int minute) throws Exception {
         long before = reloads(gateway);
         files.renew(files.certs.serverIssuer().certificate(CertificateSpec.server("CN=gateway " + minute)));
-        TenantFiles.write(files.crl, files.alpha.issuer().revocationList());
+        TenantFiles.write(files.crl, TestCrls.of(files.alpha.issuer()));
         TenantFiles.write(files.yaml, files.withAlphaSetting("quotas: {nodes: " + (NODES + minute) + "}"));
         gateway.sendSighup();
         await("the reload").until(() -> reloads(gateway) > before);

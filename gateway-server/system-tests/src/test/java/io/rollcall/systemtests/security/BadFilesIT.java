@@ -7,6 +7,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.server.testing.BadFile;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -78,7 +79,7 @@ class BadFilesIT {
             for (String file : List.of("ca.pem", "jwks.json")) {
                 Files.copy(certs.dir().resolve(name).resolve(file), directory.resolve(file));
             }
-            Files.writeString(directory.resolve("crl.pem"), namespace.issuer().revocationList());
+            Files.writeString(directory.resolve("crl.pem"), TestCrls.of(namespace.issuer()));
             for (String file : List.of("ca.pem", "jwks.json", "crl.pem")) {
                 validFiles.put(directory.resolve(file), Files.readAllBytes(directory.resolve(file)));
             }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
@@ -100,8 +101,7 @@ class ExpiryIT {
     @Tag("long")
     void theOptionalFiles_haveTheirOwnSeries(@TempDir Path dir) throws Exception {
         TenantFiles files = new TenantFiles(dir);
-        Path peerCrl = Files.writeString(
-                dir.resolve("peer-crl.pem"), files.certs.serverIssuer().revocationList());
+        Path peerCrl = Files.writeString(dir.resolve("peer-crl.pem"), TestCrls.of(files.certs.serverIssuer()));
         try (FakeJwksServer keyServer = serveKeysOfAlpha(files, dir);
                 InProcessGateway gateway = files.gateway(dir)
                         .onEtcd()

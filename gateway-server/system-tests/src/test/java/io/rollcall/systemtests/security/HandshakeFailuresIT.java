@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.security;
 
+import io.rollcall.devcerts.testing.TestCrls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
@@ -83,7 +85,7 @@ class HandshakeFailuresIT {
         alpha = tenantFiles.alpha;
         beta = tenantFiles.beta;
         revoked = alpha.issuer().certificate(alpha.nodeSpec(2));
-        Files.writeString(tenantFiles.crl, alpha.issuer().revocationList(revoked.certificate()));
+        Files.writeString(tenantFiles.crl, TestCrls.of(alpha.issuer(), revoked.certificate()));
         gateway = tenantFiles.gateway(dir).start();
         audit = new AuditLines(gateway.dataDir());
     }

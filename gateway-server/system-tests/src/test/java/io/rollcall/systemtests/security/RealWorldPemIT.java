@@ -6,6 +6,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
@@ -73,7 +74,7 @@ class RealWorldPemIT {
         // The node certificates have the same root CA as the gateway's certificate. The trust bundle and the CRL file
         // written below both contain content that the gateway must ignore. The bundle contains a comment and a CRL, and
         // the CRL file contains a comment and a certificate.
-        String crl = root.revocationList();
+        String crl = TestCrls.of(root);
         write("certs/members.pem", "# CAs of alpha\n" + crl + root.credential().certificatePem());
         TenantFiles.write(tenantFiles.crl, "# none yet\n" + root.credential().certificatePem() + crl);
         TenantFiles.write(

@@ -11,6 +11,7 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.SessionState;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -68,9 +69,9 @@ class RevocationIT {
             void applyTo(TenantFiles files) throws Exception {
                 TenantFiles.write(
                         files.crl,
-                        files.alpha
-                                .issuer()
-                                .revocationList(files.alpha.node(1).credential().certificate()));
+                        TestCrls.of(
+                                files.alpha.issuer(),
+                                files.alpha.node(1).credential().certificate()));
             }
         },
         KEY_REMOVED_FROM_JWKS {
@@ -183,11 +184,10 @@ class RevocationIT {
                 GatewayClient second = client(gateway.target(), files.alpha.nodeDirectory(2))) {
             NodeSession revoked = first.register(NodeDescription.of("10.0.0.1", 5000));
             NodeSession renewed = second.register(NodeDescription.of("10.0.0.2", 5000));
-            String crl = files.alpha
-                    .issuer()
-                    .revocationList(
-                            files.alpha.node(1).credential().certificate(),
-                            files.alpha.node(2).credential().certificate());
+            String crl = TestCrls.of(
+                    files.alpha.issuer(),
+                    files.alpha.node(1).credential().certificate(),
+                    files.alpha.node(2).credential().certificate());
             DevCredentials next = files.alpha.mint(files.alpha.nodeSpec(2));
             Path directory = files.alpha.nodeDirectory(2);
             TenantFiles.write(directory.resolve("cert.pem"), next.credential().certificatePem());

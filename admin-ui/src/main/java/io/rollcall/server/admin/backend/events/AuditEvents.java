@@ -14,7 +14,6 @@ import io.rollcall.server.store.audit.AuditReader.ListedRecord;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -150,17 +149,10 @@ public record AuditEvents(
 
     /** Returns the number of refusals per reason since startup, most frequent first. */
     public List<RefusalCount> refusalCounts() {
-        Stream<RefusalCount> calls =
-                Arrays.stream(Refusal.values()).map(reason -> count(reason, audit.refusals(reason)));
-        Stream<RefusalCount> handshakes = Arrays.stream(HandshakeFailure.Reason.values())
-                .map(reason -> count(reason, audit.handshakeFailures(reason)));
-        return Stream.concat(calls, handshakes)
+        return Stream.<Enum<?>>concat(Stream.of(Refusal.values()), Stream.of(HandshakeFailure.Reason.values()))
+                .map(reason -> new RefusalCount(reason.name(), audit.refusals(reason), Remedies.of(reason.name())))
                 .filter(refused -> refused.count() > 0)
                 .sorted(Comparator.comparing(RefusalCount::count).reversed())
                 .toList();
-    }
-
-    private static RefusalCount count(Enum<?> reason, long count) {
-        return new RefusalCount(reason.name(), count, Remedies.of(reason.name()));
     }
 }

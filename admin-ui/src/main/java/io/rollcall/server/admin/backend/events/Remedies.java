@@ -6,24 +6,18 @@ import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The advice that the console displays for each refusal reason. */
 public final class Remedies {
     private static final Map<String, String> BY_REASON = new HashMap<>();
 
     static {
-        for (Refusal reason : Refusal.values()) {
-            BY_REASON.put(reason.name(), of(reason));
-        }
-        for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
-            BY_REASON.put(reason.name(), of(reason));
-        }
-        for (ConsoleAudit.RefusalReason reason : ConsoleAudit.RefusalReason.values()) {
-            BY_REASON.put(reason.name(), of(reason));
-        }
-        for (EnrollmentRefusedException.Reason reason : EnrollmentRefusedException.Reason.values()) {
-            BY_REASON.put(reason.name(), of(reason));
-        }
+        register(Refusal.values(), Remedies::of);
+        register(HandshakeFailure.Reason.values(), Remedies::of);
+        register(ConsoleAudit.RefusalReason.values(), Remedies::of);
+        register(EnrollmentRefusedException.Reason.values(), Remedies::of);
         BY_REASON.put(
                 "CONFIGURATION_INVALID",
                 "fix the configuration files; until then, the gateway uses their last valid versions");
@@ -31,6 +25,10 @@ public final class Remedies {
     }
 
     private Remedies() {}
+
+    private static <E extends Enum<E>> void register(E[] reasons, Function<E, String> remedy) {
+        Stream.of(reasons).forEach(reason -> BY_REASON.put(reason.name(), remedy.apply(reason)));
+    }
 
     /** Returns the remedy for a reason code from the audit log, or an empty string if the code is unknown. */
     public static String of(String reason) {

@@ -3,6 +3,7 @@ package io.rollcall.server.app.command;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.etcd.EtcdClient;
+import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -38,7 +39,7 @@ final class AdoptRestoreCommand extends Subcommand {
             throw usageError("store is " + config.get(Setting.STORE) + " (expected: etcd)");
         }
         try (EtcdClient etcd = EtcdRegistry.connect(config)) {
-            String id = new EtcdRegistry(etcd, config.get(Setting.ETCD_PREFIX)).adopt(new SecureRandom());
+            String id = new EtcdRegistry(etcd, new EtcdKeys(config.get(Setting.ETCD_PREFIX))).adopt(new SecureRandom());
             out().println("Adopted the restored etcd data as the registry. The new registry id is " + id
                     + "; restart all gateways");
         }

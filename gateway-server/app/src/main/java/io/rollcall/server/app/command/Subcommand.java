@@ -12,9 +12,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
@@ -29,24 +27,9 @@ import picocli.CommandLine.Spec;
  *
  * The stack trace is logged at level debug.
  */
-@Command(
-        sortOptions = false,
-        sortSynopsis = false,
-        descriptionHeading = "%n",
-        parameterListHeading = "%nArguments:%n",
-        optionListHeading = "%nOptions:%n",
-        exitCodeListHeading = "%nExit codes:%n",
-        footerHeading = "%nExamples:%n")
-abstract class Subcommand implements Callable<Integer> {
+abstract class Subcommand extends CommandHelp implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            order = Integer.MAX_VALUE,
-            description = "Shows this help.")
-    boolean isHelpRequested;
 
     /** Does the subcommand's work. Returning normally means success. */
     abstract void run() throws IOException, InterruptedException;

@@ -3,7 +3,6 @@ package io.rollcall.server.access.cert;
 import com.google.common.collect.Comparators;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.Credential;
 import io.rollcall.net.Host;
 import io.rollcall.pem.CertificateChain;
@@ -19,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 
 /** The CA in {@code tls-ca} and {@code tls-ca-key-file}, which issues the gateway's own certificates. */
 public final class GatewayCa {
@@ -91,7 +91,7 @@ public final class GatewayCa {
     /** Returns a new key and a certificate for both ends of the connections between gateways, in PEM format. */
     public String peerPem(String spiffeId) {
         return issue(CertificateSpec.client("O=Rollcall,CN=Rollcall peer", spiffeId)
-                .purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH));
+                .purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth));
     }
 
     private String issue(CertificateSpec spec) {

@@ -57,7 +57,7 @@ public record Readiness(
         // An in-memory registry is empty after a restart, until the running nodes have had time to register again.
         return isServing()
                 && (isStale() || registry.storeHealth().isWritable())
-                && (cluster.isDurable() || sweeper.hasCompleteNodeList(namespace));
+                && (cluster.storage().isDurable() || sweeper.hasCompleteNodeList(namespace));
     }
 
     /**

@@ -21,18 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the replies to heartbeats. An acknowledgment depends only on the revision and the session's timing, so
  * it is built once per revision and shared. As a result, a heartbeat allocates almost nothing. Thread-safe.
+ *
+ * @param duplicates the detector that is notified when a heartbeat arrives for a session that has been replaced
  */
-final class HeartbeatMessages {
-    private final Registry registry;
-    private final DuplicateNodeDetector duplicates;
-    private final ReplyEnvelope envelope;
-
-    /** @param duplicates the detector that is notified when a heartbeat arrives for a session that has been replaced */
-    HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates) {
-        this.registry = registry;
-        this.duplicates = duplicates;
-        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
-    }
+public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates, ReplyEnvelope envelope) {
 
     /** The number of acknowledgments sent for one namespace, and the cached acknowledgments. */
     private static final class Acknowledgements {

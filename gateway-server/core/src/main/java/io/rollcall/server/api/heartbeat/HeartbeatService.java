@@ -9,8 +9,6 @@ import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Freshness;
-import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.RenewableSession;
 import io.rollcall.v1.HeartbeatRequest;
@@ -20,32 +18,17 @@ import java.util.concurrent.Executor;
 /**
  * Implements the Heartbeat and KeepAlive RPCs by passing each heartbeat to the {@link LeaseRenewer}. This is the hot
  * path, and it never blocks. Thread-safe. The caller's identity is read from the current gRPC context.
+ *
+ * @param retry retries heartbeats from a KeepAlive stream while no gateway owns the namespace. Unary heartbeats are
+ *     retried by an interceptor instead
+ * @param deferredExecutor the executor that fails a stream whose heartbeat is refused after a delay
  */
-public final class HeartbeatService {
-    private final LeaseRenewer renewer;
-    private final NoOwnerRetry retry;
-    private final HeartbeatMessages messages;
-    private final Freshness freshness;
-    private final Executor deferredExecutor;
-
-    /**
-     * @param retry retries heartbeats from a KeepAlive stream while no gateway owns the namespace. Unary heartbeats are
-     *     retried by an interceptor instead
-     * @param duplicates the detector to notify of a heartbeat from a session that a newer registration has replaced
-     * @param deferredExecutor the executor that fails a stream whose heartbeat is refused after a delay
-     */
-    public HeartbeatService(
-            Registry registry,
-            LeaseRenewer renewer,
-            NoOwnerRetry retry,
-            DuplicateNodeDetector duplicates,
-            Executor deferredExecutor) {
-        this.renewer = renewer;
-        this.retry = retry;
-        this.messages = new HeartbeatMessages(registry, duplicates);
-        this.freshness = registry.freshness();
-        this.deferredExecutor = deferredExecutor;
-    }
+public record HeartbeatService(
+        LeaseRenewer renewer,
+        NoOwnerRetry retry,
+        HeartbeatMessages messages,
+        Freshness freshness,
+        Executor deferredExecutor) {
 
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> reply) {
         Caller caller = CurrentCall.caller();
@@ -72,14 +55,7 @@ public final class HeartbeatService {
 
     /** Opens a stream of heartbeats; see {@link KeepAliveService}. */
     public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> reply) {
-        return new KeepAliveService(
-                        CurrentCall.caller(),
-                        renewer,
-                        retry,
-                        messages,
-                        freshness,
-                        (ServerCallStreamObserver<HeartbeatResponse>) reply,
-                        deferredExecutor)
+        return new KeepAliveService(CurrentCall.caller(), this, (ServerCallStreamObserver<HeartbeatResponse>) reply)
                 .start();
     }
 }

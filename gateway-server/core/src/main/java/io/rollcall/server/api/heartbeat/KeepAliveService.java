@@ -2,11 +2,8 @@ package io.rollcall.server.api.heartbeat;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.registry.Freshness;
-import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.LeaseRenewer.Renewal;
 import io.rollcall.server.registry.liveness.LeaseSweeper;
 import io.rollcall.server.registry.liveness.RenewableSession;
@@ -32,12 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private final Caller caller;
-    private final LeaseRenewer renewer;
-    private final NoOwnerRetry retry;
-    private final HeartbeatMessages messages;
-    private final Freshness freshness;
+    private final HeartbeatService service;
     private final ServerCallStreamObserver<HeartbeatResponse> reply;
-    private final Executor deferredExecutor;
     /**
      * The node session that was renewed by the last acknowledged heartbeat. Null before the first acknowledgment. Reset
      * to null once the session has been notified that the stream closed.
@@ -55,22 +48,10 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private boolean isHalfClosed;
     private volatile boolean isClosed;
 
-    /** @param deferredExecutor the executor that fails the stream if a heartbeat is refused after a delay */
-    KeepAliveService(
-            Caller caller,
-            LeaseRenewer renewer,
-            NoOwnerRetry retry,
-            HeartbeatMessages messages,
-            Freshness freshness,
-            ServerCallStreamObserver<HeartbeatResponse> reply,
-            Executor deferredExecutor) {
+    KeepAliveService(Caller caller, HeartbeatService service, ServerCallStreamObserver<HeartbeatResponse> reply) {
         this.caller = caller;
-        this.renewer = renewer;
-        this.retry = retry;
-        this.messages = messages;
-        this.freshness = freshness;
+        this.service = service;
         this.reply = reply;
-        this.deferredExecutor = deferredExecutor;
     }
 
     /** Installs the callbacks of the stream, requests the first heartbeat, and returns this observer. */
@@ -86,17 +67,18 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     @Override
     public void onNext(HeartbeatRequest request) {
         NodeId id = HeartbeatMessages.nodeId(request, caller);
-        long now = renewer.now();
-        RenewableSession session = renewer.tryRenew(caller.namespace(), id, request.getIncarnation(), now);
+        long now = service.renewer().now();
+        RenewableSession session = service.renewer().tryRenew(caller.namespace(), id, request.getIncarnation(), now);
         if (session != null) {
             acknowledge(session, now);
             return;
         }
         isOutcomePending = true;
-        CompletableFuture<Optional<Renewal>> outcome = retry.execute(() -> renewIfOpen(id, request.getIncarnation()));
+        CompletableFuture<Optional<Renewal>> outcome =
+                service.retry().execute(() -> renewIfOpen(id, request.getIncarnation()));
         // If the outcome is not known yet, another thread will complete the future. That thread may hold another
         // stream's lock, so use the executor to send the error if the heartbeat is refused.
-        Executor refusalExecutor = outcome.isDone() ? Runnable::run : deferredExecutor;
+        Executor refusalExecutor = outcome.isDone() ? Runnable::run : service.deferredExecutor();
         outcome.whenComplete((renewal, failure) -> {
             if (failure != null) {
                 refusalExecutor.execute(() -> refuse(failure.getCause() == null ? failure : failure.getCause()));
@@ -113,13 +95,13 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private CompletableFuture<Optional<Renewal>> renewIfOpen(NodeId id, long incarnationNumber) {
         return isClosed
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : renewer.renew(caller.namespace(), id, incarnationNumber);
+                : service.renewer().renew(caller.namespace(), id, incarnationNumber);
     }
 
     private void acknowledge(RenewableSession session, long now) {
         lastSession = session;
         lastRenewedAt = now;
-        reply.onNext(messages.acknowledged(caller.namespace(), session));
+        reply.onNext(service.messages().acknowledged(caller.namespace(), session));
         isReplyQueued = !reply.isReady();
         if (!isReplyQueued) {
             reply.request(1);
@@ -128,7 +110,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
 
     private void completeNotFound(NodeId id, long incarnationNumber) {
         isClosed = true;
-        reply.onNext(messages.notFound(caller.namespace(), id, incarnationNumber));
+        reply.onNext(service.messages().notFound(caller.namespace(), id, incarnationNumber));
         reply.onCompleted();
     }
 
@@ -151,7 +133,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
                 completeNotFound(id, incarnationNumber);
                 return;
             }
-            reply.onNext(messages.acknowledged(caller.namespace(), renewal.session()));
+            reply.onNext(service.messages().acknowledged(caller.namespace(), renewal.session()));
             if (isHalfClosed) {
                 onCompleted();
                 return;
@@ -202,8 +184,8 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         RenewableSession session = lastSession;
         lastSession = null;
         // A gateway that is behind closes the streams of healthy nodes, which need time to move to another gateway.
-        if (session != null && !freshness.isBehind()) {
-            session.recordBrokenStream(lastRenewedAt, renewer.now());
+        if (session != null && !service.freshness().isBehind()) {
+            session.recordBrokenStream(lastRenewedAt, service.renewer().now());
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -81,10 +82,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
          * deliberately delay a refusal.
          */
         boolean recordCompletion(Status.Code code, long elapsedNanos) {
-            Counter counter = byCode.get(code);
-            if (counter != null) {
-                counter.increment();
-            }
+            Objects.requireNonNull(byCode.get(code)).increment();
             if (isTimed) {
                 timer.record(elapsedNanos, TimeUnit.NANOSECONDS);
             }
@@ -94,24 +92,16 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        return new Call(methods.getOrDefault(fullMethodName, unknown), ticker.read());
-    }
-
-    private final class Call extends ServerStreamTracer {
-        private final Method method;
-        private final long startNanos;
-
-        Call(Method method, long startNanos) {
-            this.method = method;
-            this.startNanos = startNanos;
-        }
-
-        @Override
-        public void streamClosed(Status status) {
-            long elapsedNanos = ticker.read() - startNanos;
-            if (method.recordCompletion(status.getCode(), elapsedNanos)) {
-                times.record(elapsedNanos);
+        Method method = methods.getOrDefault(fullMethodName, unknown);
+        long startNanos = ticker.read();
+        return new ServerStreamTracer() {
+            @Override
+            public void streamClosed(Status status) {
+                long elapsedNanos = ticker.read() - startNanos;
+                if (method.recordCompletion(status.getCode(), elapsedNanos)) {
+                    times.record(elapsedNanos);
+                }
             }
-        }
+        };
     }
 }

@@ -15,7 +15,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rollcall.process.NodeState;
 import io.rollcall.process.Version;
-import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.expiry.FileExpiry;
 import io.rollcall.server.access.expiry.NodeCredentialMonitor;
@@ -25,6 +25,7 @@ import io.rollcall.server.access.transport.DirectMemory;
 import io.rollcall.server.access.transport.SocketTracker;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.api.xds.XdsApi;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
@@ -48,7 +49,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +66,7 @@ public final class GatewayMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private final Registry registry;
-    private final List<NamespaceGauge> namespaceGauges;
+    private final Map<LabeledGauge, ToDoubleFunction<NamespaceRegistry>> namespaceGauges = new HashMap<>();
     private final Alarms alarms;
     private final XdsApi xds;
     private final LabeledGauge alarmGauge;
@@ -83,23 +83,15 @@ public final class GatewayMetrics implements AutoCloseable {
     private volatile @Nullable ExpiryMetrics expiry;
 
     /**
-     * @param policies the source of the signing key counts
-     * @param tokens the source of the signature verification count
+     * @param base the source of the clock and the active alarms
+     * @param access the source of the signing key and signature verification counts
      * @param xds the source of the xDS client statistics
      * @param audit the source of the refusal and handshake failure counts
-     * @param alarms the active alarms
      */
-    public GatewayMetrics(
-            Registry registry,
-            Connections connections,
-            TrustPolicies policies,
-            TokenCache tokens,
-            XdsApi xds,
-            Audit audit,
-            Alarms alarms,
-            Clock clock) {
+    public GatewayMetrics(BasePart base, Registry registry, AccessPart access, XdsApi xds, Audit audit) {
+        Clock clock = base.clock();
         this.registry = registry;
-        this.alarms = alarms;
+        this.alarms = base.alarms();
         this.xds = xds;
         this.alarmGauge = new LabeledGauge(
                 meters,
@@ -115,57 +107,52 @@ public final class GatewayMetrics implements AutoCloseable {
                 meters,
                 "rollcall.nodes",
                 "Number of listed nodes and missing members, by state: ready, joining, unready, suspected, failed or offline.");
-        this.namespaceGauges = List.of(
-                new NamespaceGauge(
-                        "rollcall.nodes.expected",
-                        "Number of nodes that should be ready.",
-                        namespace -> ClusterHealth.of(registry, namespace).expected()),
-                new NamespaceGauge(
-                        "rollcall.health.fault.seconds",
-                        "Age of the oldest present fault of a degraded or down cluster, and otherwise 0.",
-                        namespace -> ClusterHealth.of(registry, namespace)
-                                .since()
-                                .map(since -> Math.max(
-                                        0,
-                                        Duration.between(since, clock.instant()).toSeconds()))
-                                .orElse(0L)),
-                new NamespaceGauge(
-                        "rollcall.connections",
-                        "Number of open connections to this gateway.",
-                        namespace -> connections.count(namespace.name())),
-                new NamespaceGauge(
-                        "rollcall.token.keys",
-                        "Number of usable keys in the namespace's key set.",
-                        namespace -> policies.usableKeyCount(namespace.name())),
-                new NamespaceGauge(
-                        "rollcall.token.keys.ignored",
-                        "Number of ignored keys in the namespace's key set. The log and the audit log give the"
-                                + " reasons.",
-                        namespace -> policies.ignoredKeyCount(namespace.name())),
-                gauge(
-                        "rollcall.revision",
-                        "Current revision of the namespace, which increases with every change.",
-                        NamespaceState::revision),
-                gauge(
-                        "rollcall.epoch",
-                        "Current epoch of the namespace. It increases with each reset, when an unconfirmed bootstrap node is"
-                                + " lost, and when the policy when-empty starts a new cluster.",
-                        state -> state.bootstrap().epoch()),
-                gauge("rollcall.term", "Highest term reported in the current epoch.", state -> state.leader()
-                        .term()),
-                gauge(
-                        "rollcall.leader.id",
-                        "Node id of the namespace's current leader, or -1 if there is no leader.",
-                        GatewayMetrics::leader),
-                new NamespaceGauge(
-                        "rollcall.xds.streams",
-                        "Number of open xDS streams to this gateway.",
-                        namespace -> xds.status(namespace.name()).streams()),
-                new NamespaceGauge(
-                        "rollcall.xds.nodes.excluded",
-                        "Number of nodes that are excluded from xDS responses, such as nodes registered by host name.",
-                        namespace ->
-                                xds.status(namespace.name()).excludedNodes().size()));
+        addNamespaceGauge(
+                "rollcall.nodes.expected",
+                "Number of nodes that should be ready.",
+                namespace -> ClusterHealth.of(registry, namespace).expected());
+        addNamespaceGauge(
+                "rollcall.health.fault.seconds",
+                "Age of the oldest present fault of a degraded or down cluster, and otherwise 0.",
+                namespace -> ClusterHealth.of(registry, namespace)
+                        .since()
+                        .map(since -> Math.max(
+                                0, Duration.between(since, clock.instant()).toSeconds()))
+                        .orElse(0L));
+        addNamespaceGauge(
+                "rollcall.connections", "Number of open connections to this gateway.", namespace -> access.connections()
+                        .count(namespace.name()));
+        addNamespaceGauge(
+                "rollcall.token.keys",
+                "Number of usable keys in the namespace's key set.",
+                namespace -> access.policies().usableKeyCount(namespace.name()));
+        addNamespaceGauge(
+                "rollcall.token.keys.ignored",
+                "Number of ignored keys in the namespace's key set. The log and the audit log give the" + " reasons.",
+                namespace -> access.policies().ignoredKeyCount(namespace.name()));
+        addStateGauge(
+                "rollcall.revision",
+                "Current revision of the namespace, which increases with every change.",
+                NamespaceState::revision);
+        addStateGauge(
+                "rollcall.epoch",
+                "Current epoch of the namespace. It increases with each reset, when an unconfirmed bootstrap node is"
+                        + " lost, and when the policy when-empty starts a new cluster.",
+                state -> state.bootstrap().epoch());
+        addStateGauge("rollcall.term", "Highest term reported in the current epoch.", state -> state.leader()
+                .term());
+        addStateGauge(
+                "rollcall.leader.id",
+                "Node id of the namespace's current leader, or -1 if there is no leader.",
+                GatewayMetrics::leader);
+        addNamespaceGauge(
+                "rollcall.xds.streams",
+                "Number of open xDS streams to this gateway.",
+                namespace -> xds.status(namespace.name()).streams());
+        addNamespaceGauge(
+                "rollcall.xds.nodes.excluded",
+                "Number of nodes that are excluded from xDS responses, such as nodes registered by host name.",
+                namespace -> xds.status(namespace.name()).excludedNodes().size());
         Gauge.builder(
                         "rollcall.store.writable",
                         registry,
@@ -182,7 +169,7 @@ public final class GatewayMetrics implements AutoCloseable {
                         "Number of dropped audit events whose loss is not yet recorded. Events are dropped when the"
                                 + " queue is full.")
                 .register(meters);
-        FunctionCounter.builder("rollcall.token.verifications", tokens, TokenCache::verifications)
+        FunctionCounter.builder("rollcall.token.verifications", access.tokens(), TokenCache::verifications)
                 .description("Total number of token signature verifications. Tokens found in a cache are not counted.")
                 .register(meters);
         for (Refusal reason : Refusal.values()) {
@@ -192,7 +179,7 @@ public final class GatewayMetrics implements AutoCloseable {
                     .register(meters);
         }
         for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
-            FunctionCounter.builder("rollcall.handshake.failures", audit, it -> it.handshakeFailures(reason))
+            FunctionCounter.builder("rollcall.handshake.failures", audit, it -> it.refusals(reason))
                     .description("Total number of failed TLS handshakes on the node port, by reason.")
                     .tag("reason", reason.label())
                     .register(meters);
@@ -274,7 +261,8 @@ public final class GatewayMetrics implements AutoCloseable {
 
     /** Returns all metrics in Prometheus' text format. */
     public synchronized String scrape() {
-        namespaceGauges.forEach(NamespaceGauge::refresh);
+        namespaceGauges.forEach((gauge, value) -> gauge.set(
+                registry.all().stream().collect(Collectors.toMap(GatewayMetrics::tags, value::applyAsDouble))));
         refreshHealth();
         refreshNackCounters();
         refreshAlarms();
@@ -303,8 +291,8 @@ public final class GatewayMetrics implements AutoCloseable {
                 .register(meters);
     }
 
-    private NamespaceGauge gauge(String name, String description, ToDoubleFunction<NamespaceState> value) {
-        return new NamespaceGauge(name, description, namespace -> value.applyAsDouble(namespace.state()));
+    private void addStateGauge(String name, String description, ToDoubleFunction<NamespaceState> value) {
+        addNamespaceGauge(name, description, namespace -> value.applyAsDouble(namespace.state()));
     }
 
     private void refreshHealth() {
@@ -345,24 +333,14 @@ public final class GatewayMetrics implements AutoCloseable {
         return state.leaderNode().map(node -> node.id().value()).orElse(NodeId.NONE);
     }
 
-    /** A gauge that exports one time series for each namespace that the gateway serves. */
-    private final class NamespaceGauge {
-        private final LabeledGauge gauge;
-        private final ToDoubleFunction<NamespaceRegistry> value;
-
-        NamespaceGauge(String name, String description, ToDoubleFunction<NamespaceRegistry> value) {
-            this.gauge = new LabeledGauge(meters, name, description);
-            this.value = value;
-        }
-
-        void refresh() {
-            gauge.set(registry.all().stream().collect(Collectors.toMap(GatewayMetrics::tags, value::applyAsDouble)));
-        }
-    }
-
     @Override
     public void close() {
         gcMetrics.close();
         meters.close();
+    }
+
+    /** Adds a gauge with one series for each served namespace. */
+    private void addNamespaceGauge(String name, String description, ToDoubleFunction<NamespaceRegistry> value) {
+        namespaceGauges.put(new LabeledGauge(meters, name, description), value);
     }
 }

@@ -17,7 +17,6 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.SplitDetector;
 import io.rollcall.server.registry.WithdrawLeader;
-import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.UpdateLeaderRequest;
@@ -25,35 +24,20 @@ import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Clock;
 import java.util.concurrent.Executor;
 
-/** Implements GetLeader and UpdateLeader. The caller's identity comes from the current gRPC context. Thread-safe. */
-public final class LeaderService {
-    private final Registry registry;
-    private final LeaderClaims claims;
-    private final SplitDetector splits;
-    private final RegistryMessages messages;
-    private final ReplyEnvelope envelope;
-    private final Executor deferredExecutor;
-    private final Clock clock;
-
-    /**
-     * @param claims records each node's most recent leader report
-     * @param deferredExecutor sends the replies of reads that had to wait for a revision
-     */
-    public LeaderService(
-            Registry registry,
-            Leases leases,
-            LeaderClaims claims,
-            SplitDetector splits,
-            Executor deferredExecutor,
-            Clock clock) {
-        this.deferredExecutor = deferredExecutor;
-        this.registry = registry;
-        this.claims = claims;
-        this.splits = splits;
-        this.messages = new RegistryMessages(leases, clock);
-        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
-        this.clock = clock;
-    }
+/**
+ * Implements GetLeader and UpdateLeader. The caller's identity comes from the current gRPC context. Thread-safe.
+ *
+ * @param claims records each node's most recent leader report
+ * @param deferredExecutor sends the replies of reads that had to wait for a revision
+ */
+public record LeaderService(
+        Registry registry,
+        LeaderClaims claims,
+        SplitDetector splits,
+        RegistryMessages messages,
+        ReplyEnvelope envelope,
+        Executor deferredExecutor,
+        Clock clock) {
 
     public void getLeader(GetLeaderRequest request, StreamObserver<GetLeaderResponse> reply) {
         NamespaceName namespace = CurrentCall.caller().namespace();
@@ -62,7 +46,7 @@ public final class LeaderService {
 
     private GetLeaderResponse leader(NamespaceName namespace, NamespaceState state) {
         GetLeaderResponse.Builder response = envelope.stamp(GetLeaderResponse.newBuilder(), state);
-        messages.conflict(state).ifPresent(response::setConflict);
+        RegistryMessages.conflict(state.leader()).ifPresent(response::setConflict);
         ExpiredMember.ofElected(state).map(RegistryMessages::probeTarget).ifPresent(response::setElected);
         messages.leader(namespace, state)
                 .ifPresentOrElse(response::setLeader, () -> response.setMessage("no leader is known"));

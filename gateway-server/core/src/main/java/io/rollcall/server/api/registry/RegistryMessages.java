@@ -31,7 +31,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the registry's state to protobuf messages. Thread-safe. */
-public final class RegistryMessages {
+public record RegistryMessages(Leases leases, Clock clock) {
     /**
      * How long an encoded message that contains a node's {@code last_seen} time may be cached. Guarantee D3 allows
      * {@code last_seen} to be up to one second out of date, and caching uses half of that allowance.
@@ -39,14 +39,6 @@ public final class RegistryMessages {
     public static final long CACHE_TTL_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final double NANOS_PER_SECOND = 1e9;
-
-    private final Leases leases;
-    private final Clock clock;
-
-    public RegistryMessages(Leases leases, Clock clock) {
-        this.leases = leases;
-        this.clock = clock;
-    }
 
     Optional<NodeInfo> leader(NamespaceName namespace, NamespaceState state) {
         return state.leaderNode().map(node -> node(namespace, node));
@@ -56,11 +48,7 @@ public final class RegistryMessages {
         return state.leaderNode().map(Node::id).map(NodeId::value);
     }
 
-    Optional<LeaderConflict> conflict(NamespaceState state) {
-        return conflict(state.leader());
-    }
-
-    private static Optional<LeaderConflict> conflict(LeaderRegister leader) {
+    static Optional<LeaderConflict> conflict(LeaderRegister leader) {
         NodeId incumbent = leader.incumbent();
         return Optional.ofNullable(leader.conflict()).map(conflict -> LeaderConflict.newBuilder()
                 .setTerm(conflict.term())

@@ -1,6 +1,5 @@
 package io.rollcall.server.api.registry;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.primitives.Longs;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.access.admission.ReadCost;
@@ -66,8 +65,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements RegisterNode, ReportReady, RequestEpoch, RecoverCluster, RemoveNode, GetNodes, GetStats and ResetBootstrap.
  * The caller's identity comes from the current gRPC context. Thread-safe.
+ *
+ * @param listExecutor the executor that builds replies with node lists, to keep that work off the writer thread and
+ *     the event loops, which all tenants share
  */
-public final class RegistryService {
+public record RegistryService(
+        Registry registry,
+        LeaseRenewer renewer,
+        LeaseSettings settings,
+        NamespaceQuotas quotas,
+        LostBranchDetector lostBranches,
+        Executor listExecutor,
+        NodeLists lists,
+        ReplyEnvelope envelope,
+        Clock clock,
+        Instant startedAt) {
     private static final Logger log = LoggerFactory.getLogger(RegistryService.class);
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -76,47 +88,6 @@ public final class RegistryService {
      * nodes are cached, or 1 ms if not.
      */
     static final int MAX_INLINE_NODES = 1_024;
-
-    private final Registry registry;
-    private final Leases leases;
-    private final LeaseRenewer renewer;
-    private final LeaseSettings settings;
-    private final NamespaceQuotas quotas;
-    private final LostBranchDetector lostBranches;
-    private final Executor listExecutor;
-    private final RegistryMessages messages;
-    private final NodeLists lists;
-    private final ReplyEnvelope envelope;
-    private final Clock clock;
-    private final Instant startedAt;
-
-    /**
-     * @param listExecutor the executor that builds replies with node lists, to keep that work off the writer thread and
-     *     the event loops, which all tenants share
-     */
-    public RegistryService(
-            Registry registry,
-            Leases leases,
-            LeaseRenewer renewer,
-            LeaseSettings settings,
-            NamespaceQuotas quotas,
-            LostBranchDetector lostBranches,
-            Executor listExecutor,
-            Clock clock,
-            Ticker ticker) {
-        this.registry = registry;
-        this.leases = leases;
-        this.renewer = renewer;
-        this.settings = settings;
-        this.quotas = quotas;
-        this.lostBranches = lostBranches;
-        this.listExecutor = listExecutor;
-        this.messages = new RegistryMessages(leases, clock);
-        this.lists = new NodeLists(messages, ticker);
-        this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
-        this.clock = clock;
-        this.startedAt = clock.instant();
-    }
 
     public void registerNode(RegisterNodeRequest request, StreamObserver<EncodedReply> reply) {
         Caller caller = CurrentCall.caller();
@@ -214,7 +185,7 @@ public final class RegistryService {
                 .setMessage(registration.isBootstrapNode() ? "bootstrap the cluster" : "join the cluster")
                 .setHeartbeatIntervalMs(renewed.timing().intervalMillis())
                 .setNodeTimeoutMs(renewed.timing().timeoutMillis());
-        messages.leader(namespace, state).ifPresent(response::setLeader);
+        lists.messages().leader(namespace, state).ifPresent(response::setLeader);
         return EncodedReply.of(
                 response.build(), lists.entries(RegisterNodeResponse.NODES_FIELD_NUMBER, namespace, others));
     }
@@ -233,10 +204,8 @@ public final class RegistryService {
                         request.getUnready(),
                         clock.instant()),
                 state -> false);
-        Replies.send(
-                reply,
-                registry.of(caller.namespace()).submit(CurrentCall.identity(), command),
-                state -> envelope.stamp(ReportReadyResponse.newBuilder(), state).build());
+        Replies.send(reply, submit(command), state -> envelope.stamp(ReportReadyResponse.newBuilder(), state)
+                .build());
     }
 
     public void requestEpoch(RequestEpochRequest request, StreamObserver<RequestEpochResponse> reply) {
@@ -249,8 +218,8 @@ public final class RegistryService {
                 caller.node(), request.getIncarnation(), connected, request.getProbeId(), policy, clock.instant());
         Replies.send(
                 reply,
-                registry.of(namespace).submit(CurrentCall.identity(), command),
-                result -> envelope.stamp(messages.epochWait(namespace, result), result.state())
+                submit(command),
+                result -> envelope.stamp(lists.messages().epochWait(namespace, result), result.state())
                         .build(),
                 listExecutor);
     }
@@ -261,10 +230,8 @@ public final class RegistryService {
         requireWithinRate();
         var command = new RecoverCluster(
                 caller.node(), request.getAttempt(), memberOfEpoch, request.getEpoch(), clock.instant());
-        Replies.send(
-                reply, registry.of(caller.namespace()).submit(CurrentCall.identity(), command), state -> envelope.stamp(
-                                RecoverClusterResponse.newBuilder(), state)
-                        .build());
+        Replies.send(reply, submit(command), state -> envelope.stamp(RecoverClusterResponse.newBuilder(), state)
+                .build());
     }
 
     /** For a command that scans the nodes on the writer thread, even if it changes nothing. */
@@ -281,10 +248,7 @@ public final class RegistryService {
         RemoveNode.Kind kind = NodeFields.removal(request.getFailure(), request.getRetire(), isOperator);
         String failure = Printable.line(request.getFailure(), Printable.MAX_MESSAGE_LENGTH);
         RemoveNode command = new RemoveNode(id, request.getIncarnation(), kind, failure, clock.instant());
-        Replies.send(
-                reply,
-                registry.of(caller.namespace()).submit(CurrentCall.identity(), command),
-                removal -> removalReply(id, removal));
+        Replies.send(reply, submit(command), removal -> removalReply(id, removal));
     }
 
     private RemoveNodeResponse removalReply(NodeId id, RemoveNode.Removal removal) {
@@ -366,7 +330,7 @@ public final class RegistryService {
         long epoch = NodeFields.atLeast("epoch", request.getEpoch(), 0);
         String reason = NodeFields.reason(request.getReason());
         ResetBootstrap command = new ResetBootstrap(request.getForce(), epoch, reason, clock.instant());
-        Replies.send(reply, registry.of(caller.namespace()).submit(CurrentCall.identity(), command), state -> {
+        Replies.send(reply, submit(command), state -> {
             caller.addTo(log.atWarn())
                     .log(
                             "{} reset the namespace's bootstrap state, which started epoch {} (reason given: {})",
@@ -397,6 +361,7 @@ public final class RegistryService {
         ClusterHealth cluster = ClusterHealth.of(registry, namespace);
         NamespaceName name = namespace.name();
         Instant now = clock.instant();
+        Leases leases = lists.messages().leases();
         var issues = new ClusterIssues(name, cluster, policy, node -> leases.lastSeen(name, node, now), now);
         return stats(cluster.state(), policy).toBuilder()
                 .setCluster(HealthMessages.of(cluster, issues.find(Set.of())))
@@ -415,5 +380,10 @@ public final class RegistryService {
         RegistryMessages.leaderId(state)
                 .ifPresent(id -> response.setLeaderId(id).setLeaderNodeId(id));
         return response.build();
+    }
+
+    /** Submits the command to the namespace of the current caller. */
+    private <R> CompletableFuture<R> submit(Command<R> command) {
+        return registry.of(CurrentCall.caller().namespace()).submit(CurrentCall.identity(), command);
     }
 }

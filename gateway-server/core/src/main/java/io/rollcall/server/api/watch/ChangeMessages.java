@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * that a change is encoded only once, regardless of the number of watchers. The cache holds up to {@value #CACHE_SIZE}
  * encodings, which expire after {@link RegistryMessages#CACHE_TTL_NANOS}. Thread-safe.
  */
-final class ChangeMessages {
+public final class ChangeMessages {
     private static final int CACHE_SIZE = 1 << 10;
 
     private final RegistryMessages messages;
     private final Ticker ticker;
     private final AtomicReferenceArray<@Nullable Encoded> cache = new AtomicReferenceArray<>(CACHE_SIZE);
 
-    ChangeMessages(RegistryMessages messages, Ticker ticker) {
+    public ChangeMessages(RegistryMessages messages, Ticker ticker) {
         this.messages = messages;
         this.ticker = ticker;
     }

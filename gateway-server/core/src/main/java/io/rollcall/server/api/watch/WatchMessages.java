@@ -5,12 +5,10 @@ import io.rollcall.server.api.registry.EncodedEntries;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
 import io.rollcall.server.api.registry.RegistryMessages;
-import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.watch.WatchSink;
 import io.rollcall.v1.WatchChanges;
 import io.rollcall.v1.WatchNodesResponse;
@@ -31,23 +29,15 @@ final class WatchMessages implements WatchSink {
     private static final int MAX_FIRST_MESSAGE_BYTES = 2 << 10;
 
     private final ServerCallStreamObserver<EncodedReply> stream;
-    private final Shared shared;
+    private final WatchService service;
     private final NamespaceName namespace;
     private boolean isFirst = true;
 
-    WatchMessages(ServerCallStreamObserver<EncodedReply> stream, Shared shared, NamespaceName namespace) {
+    WatchMessages(ServerCallStreamObserver<EncodedReply> stream, WatchService service, NamespaceName namespace) {
         this.stream = stream;
-        this.shared = shared;
+        this.service = service;
         this.namespace = namespace;
     }
-
-    /** The dependencies that all watch streams share. */
-    record Shared(
-            Registry registry,
-            RegistryMessages messages,
-            NodeLists lists,
-            ChangeMessages changes,
-            ReplyEnvelope envelope) {}
 
     @Override
     public boolean isReady() {
@@ -61,10 +51,11 @@ final class WatchMessages implements WatchSink {
 
     @Override
     public OptionalInt snapshot(NamespaceState state, int after) {
-        NodeLists.Part part = shared.lists.part(namespace, state.nodes(), after, maxBytes(), isFirst);
+        NodeLists.Part part = service.lists().part(namespace, state.nodes(), after, maxBytes(), isFirst);
+        RegistryMessages messages = service.lists().messages();
         WatchSnapshot otherFields = WatchSnapshot.newBuilder()
-                .setLeader(shared.messages.leader(state.leader()))
-                .setBootstrap(shared.messages.bootstrap(state.bootstrap()))
+                .setLeader(messages.leader(state.leader()))
+                .setBootstrap(messages.bootstrap(state.bootstrap()))
                 .setComplete(part.isComplete())
                 .build();
         send(EncodedReply.of(
@@ -77,14 +68,14 @@ final class WatchMessages implements WatchSink {
         EncodedEntries changes = new EncodedEntries();
         LogEntry last = entries.get(0);
         for (LogEntry entry : entries) {
-            byte[] change = shared.changes.encoded(namespace, entry);
+            byte[] change = service.changes().encoded(namespace, entry);
             if (changes.size() > 0 && changes.size() + change.length > maxBytes()) {
                 break;
             }
             changes.add(change, 0, change.length);
             last = entry;
         }
-        WatchNodesResponse otherFields = shared.envelope
+        WatchNodesResponse otherFields = service.envelope()
                 .stampRevision(
                         WatchNodesResponse.newBuilder(), last.revision(), last.epoch(), branchOf(last.revision()))
                 .build();
@@ -117,7 +108,7 @@ final class WatchMessages implements WatchSink {
     }
 
     private WatchNodesResponse.Builder responseAt(NamespaceState state) {
-        return shared.envelope.stamp(WatchNodesResponse.newBuilder(), state);
+        return service.envelope().stamp(WatchNodesResponse.newBuilder(), state);
     }
 
     /**
@@ -126,7 +117,7 @@ final class WatchMessages implements WatchSink {
      * sent to watchers.
      */
     private long branchOf(long revision) {
-        return shared.registry
+        return service.registry()
                 .find(namespace)
                 .map(it -> it.state().branchOf(revision))
                 .orElse(0L);

@@ -1,6 +1,5 @@
 package io.rollcall.server.api.watch;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.primitives.Longs;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -8,7 +7,6 @@ import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
 import io.rollcall.server.api.registry.ReadService;
-import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Caller;
@@ -17,36 +15,22 @@ import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.registry.watch.DeferredSubscription;
 import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.server.registry.watch.ResumePoint;
 import io.rollcall.server.registry.watch.Subscription;
 import io.rollcall.v1.WatchNodesRequest;
-import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Implements the WatchNodes RPC. Thread-safe. The caller's identity is read from the current gRPC context. */
-public final class WatchService {
-    private final Registry registry;
-    private final Feed feed;
-    private final LostBranchDetector lostBranches;
-    private final WatchMessages.Shared shared;
-
-    public WatchService(
-            Registry registry, Feed feed, LostBranchDetector lostBranches, Leases leases, Clock clock, Ticker ticker) {
-        this.registry = registry;
-        this.feed = feed;
-        this.lostBranches = lostBranches;
-        RegistryMessages messages = new RegistryMessages(leases, clock);
-        this.shared = new WatchMessages.Shared(
-                registry,
-                messages,
-                new NodeLists(messages, ticker),
-                new ChangeMessages(messages, ticker),
-                new ReplyEnvelope(registry.id(), registry.freshness()));
-    }
+public record WatchService(
+        Registry registry,
+        Feed feed,
+        LostBranchDetector lostBranches,
+        NodeLists lists,
+        ChangeMessages changes,
+        ReplyEnvelope envelope) {
 
     /**
      * Starts a watch and returns immediately. The stream stays open until the client cancels it or the gateway closes
@@ -60,7 +44,7 @@ public final class WatchService {
         Function<NamespaceState, Subscription> subscribe = reached -> feed.subscribe(
                 namespace,
                 resumePoint(request, namespace, reached, caller),
-                new WatchMessages(stream, shared, namespace));
+                new WatchMessages(stream, this, namespace));
         CompletableFuture<Subscription> subscribed = state.isDone()
                 ? CompletableFuture.completedFuture(subscribe.apply(state.join()))
                 : state.thenApplyAsync(subscribe, feed.pool());

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.watch.Feed;
-import io.rollcall.server.store.audit.NackListener;
+import io.rollcall.server.store.audit.Nack;
 import java.time.Clock;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -25,7 +25,7 @@ public record XdsContext(
         Feed feed,
         Function<NamespaceName, NamespaceRuntime> runtimes,
         Consumer<NamespaceName> requireAnsweredWrites,
-        NackListener nacks,
+        Consumer<Nack> nacks,
         ToLongFunction<NamespaceName> maxBufferedBytes,
         ScheduledExecutorService timers,
         Clock clock,

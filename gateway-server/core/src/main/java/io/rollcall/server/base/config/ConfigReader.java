@@ -61,7 +61,7 @@ public final class ConfigReader {
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
         ConfigException.throwIfAny(problems);
-        Settings settings = Settings.of(values);
+        Settings settings = new Settings(values);
         NamespaceSettings explicitTimeouts = NamespaceSettings.NONE;
         for (Setting<?> setting : List.of(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT)) {
             if (isSet(setting)) {
@@ -257,7 +257,7 @@ public final class ConfigReader {
     /** Runs the check only if both settings were parsed successfully. */
     private <A, B> void checkIfParsed(Setting<A> first, Setting<B> second, BiConsumer<A, B> check) {
         if (values.containsKey(first) && values.containsKey(second)) {
-            Settings read = Settings.of(values);
+            Settings read = new Settings(values);
             check.accept(read.get(first), read.get(second));
         }
     }
@@ -296,7 +296,7 @@ public final class ConfigReader {
     private void addSettings(NamespaceName name, NamespaceSettings own) {
         try {
             if (values.keySet().containsAll(Setting.ofNamespaces())) {
-                ownSettings.put(name, NamespaceSettings.NONE.merge(own, Settings.of(values)));
+                ownSettings.put(name, NamespaceSettings.NONE.merge(own, new Settings(values)));
             }
         } catch (IllegalArgumentException e) {
             problems.add(NAMESPACES + "." + name + "." + e.getMessage());

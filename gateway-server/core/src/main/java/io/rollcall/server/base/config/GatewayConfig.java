@@ -131,7 +131,7 @@ public record GatewayConfig(
     public List<String> settingsRequiringRestart(GatewayConfig changed) {
         return Setting.all().stream()
                 .filter(setting -> !setting.isReloadable())
-                .filter(setting -> !settings.isSame(setting, changed.settings)
+                .filter(setting -> !get(setting).equals(changed.get(setting))
                         || explicitTimeouts.has(setting) != changed.explicitTimeouts.has(setting))
                 .<String>map(Setting::name)
                 .toList();

@@ -1,40 +1,32 @@
 package io.rollcall.server.base.config;
 
+import com.google.common.collect.Maps;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/** An immutable set of {@link Setting} values. Features take typed records that are built from these values. */
-public final class Settings {
-    /** Indexed by {@link Setting#index}. An element is null if the setting has no value. */
-    private final @Nullable Object[] values;
-
-    private Settings(@Nullable Object[] values) {
-        this.values = values;
-    }
-
-    /** @param values maps each setting to its value, which must be of that setting's value type */
-    static Settings of(Map<Setting<?>, Object> values) {
-        @Nullable Object[] byIndex = new @Nullable Object[Setting.all().size()];
-        values.forEach((setting, value) -> byIndex[setting.index()] = value);
-        return new Settings(byIndex);
+/**
+ * An immutable set of {@link Setting} values. Features take typed records that are built from these values.
+ *
+ * @param values maps each setting to its value, which must be of that setting's value type
+ */
+public record Settings(Map<Setting<?>, Object> values) {
+    public Settings {
+        values = Map.copyOf(values);
     }
 
     /**
      * @throws IllegalArgumentException if the setting has no value; {@link ConfigReader} ensures that required settings
      *     have one
      */
-    @SuppressWarnings("unchecked") // the element at a setting's index always has that setting's value type
+    @SuppressWarnings("unchecked") // a setting's value always has that setting's type
     public <T> T get(Setting<T> setting) {
-        Object value = values[setting.index()];
+        Object value = values.get(setting);
         if (value == null) {
             throw new IllegalArgumentException(setting + ": internal error: this required setting has no value");
         }
@@ -43,8 +35,8 @@ public final class Settings {
 
     /** Returns these settings with one value replaced. */
     public <T> Settings with(Setting<T> setting, T value) {
-        @Nullable Object[] changed = values.clone();
-        changed[setting.index()] = value;
+        Map<Setting<?>, Object> changed = new HashMap<>(values);
+        changed.put(setting, value);
         return new Settings(changed);
     }
 
@@ -73,7 +65,7 @@ public final class Settings {
 
     /** Returns empty for the settings of a namespace that uses the gateway-wide timing. */
     public Optional<LeaseTiming> leaseTiming() {
-        return values[Setting.NODE_TIMEOUT.index()] == null
+        return !values.containsKey(Setting.NODE_TIMEOUT)
                 ? Optional.empty()
                 : Optional.of(LeaseTiming.of(get(Setting.HEARTBEAT_INTERVAL), get(Setting.NODE_TIMEOUT)));
     }
@@ -96,34 +88,6 @@ public final class Settings {
 
     /** Returns a copy that contains only the settings that a namespace inherits on a reload. */
     Settings perNamespace() {
-        @Nullable Object[] filtered = values.clone();
-        for (Setting<?> setting : Setting.all()) {
-            if (!setting.isPerNamespace() || !setting.isReloadable()) {
-                filtered[setting.index()] = null;
-            }
-        }
-        return new Settings(filtered);
-    }
-
-    boolean isSame(Setting<?> setting, Settings other) {
-        return Objects.equals(values[setting.index()], other.values[setting.index()]);
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Settings settings && Arrays.equals(values, settings.values);
-    }
-
-    @Override
-    public int hashCode() {
-        return Arrays.hashCode(values);
-    }
-
-    @Override
-    public String toString() {
-        return Setting.all().stream()
-                .filter(setting -> values[setting.index()] != null)
-                .map(setting -> setting + "=" + values[setting.index()])
-                .collect(Collectors.joining(", ", "{", "}"));
+        return new Settings(Maps.filterKeys(values, setting -> setting.isPerNamespace() && setting.isReloadable()));
     }
 }

@@ -3,6 +3,8 @@ package io.rollcall.server.base.threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the failure that ends a program, in one message without a stack trace. */
@@ -48,15 +50,9 @@ public final class Program {
     }
 
     private static Throwable rootCause(Throwable thrown) {
-        Throwable root = thrown;
-        for (int depth = 0; depth < MAX_CAUSE_DEPTH; depth++) {
-            @Nullable Throwable cause = root.getCause();
-            if (cause == null) {
-                break;
-            }
-            root = cause;
-        }
-        return root;
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSE_DEPTH + 1)
+                .reduce(thrown, (outer, inner) -> inner);
     }
 
     private static String location(Throwable thrown) {

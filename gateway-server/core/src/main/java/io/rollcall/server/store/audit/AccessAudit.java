@@ -235,4 +235,16 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     private AuditEvent event(Kind kind, CallIdentity identity) {
         return AuditEvent.of(clock.instant(), kind).in(identity.namespace()).by(identity);
     }
+
+    /** Records that an xDS client has rejected a response. */
+    void rejected(Nack nack) {
+        CallIdentity client = nack.client();
+        if (limiter.tryAcquire(Kind.NACK, client.namespace(), nack.resourceType(), REFUSAL_BUDGET)) {
+            trail.enqueue(AuditEvent.of(nack.at(), Kind.NACK)
+                    .in(client.namespace())
+                    .by(client)
+                    .with("resources", nack.resourceType())
+                    .with("message", nack.message()));
+        }
+    }
 }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   registry ───────────▶ ChangeAudit ─┐                                          ┌─▶ Events page
  *   identity, refusals ─▶ AccessAudit ─┤                                          ├─▶ AuditStream
- *   xDS clients ────────▶ XdsAudit ────┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExport
+ *   xDS clients ────────▶ AccessAudit ─┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExport
  *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ LogVerification
  *   console ───────────────────────────┤                      └─▶ SQLite ──┘
  *   Checkpoints, AuditRetention ───────┘
@@ -219,25 +220,17 @@ public final class Audit implements AutoCloseable {
         return lastRefusals;
     }
 
+    /** Returns how often a {@link Refusal} or a {@link HandshakeFailure.Reason} has occurred since the start. */
+    public long refusals(Enum<?> reason) {
+        return access.count(reason);
+    }
+
     /**
      * Returns whether the audit log is writable. While the log is unwritable, registry changes are refused and other
      * audit events wait in a queue. Never blocks.
      */
     public boolean isWritable() {
         return trail.isWritable();
-    }
-
-    /**
-     * Returns the number of calls refused for this reason since startup, including refusals that were not logged
-     * individually because of rate limiting.
-     */
-    public long refusals(Refusal reason) {
-        return access.count(reason);
-    }
-
-    /** Returns the number of handshakes that failed for this reason since startup. */
-    public long handshakeFailures(HandshakeFailure.Reason reason) {
-        return access.count(reason);
     }
 
     /** Logs the pending summaries now, so that none of them is dated after a namespace's deletion. Never blocks. */
@@ -262,8 +255,8 @@ public final class Audit implements AutoCloseable {
     }
 
     /** Returns the listener that records each NACK, which an xDS client sends when it rejects an update. */
-    public NackListener xds() {
-        return new XdsAudit(trail, limiter);
+    public Consumer<Nack> xds() {
+        return access::rejected;
     }
 
     /** Returns the progress signals of the audit threads, which the watchdog uses to detect a hung thread. */

@@ -33,20 +33,8 @@ import java.util.List;
  * Backs up and restores a gateway's store. A backup has every kind of record that is not excluded, so a new kind needs
  * no change here. Each method returns a report for the operator. Not thread-safe.
  */
-public final class Backups implements Closeable {
+public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom random) implements Closeable {
     private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY, Kind.RESTORE);
-
-    private final BackupStore store;
-    private final Path dataDir;
-    private final Clock clock;
-    private final SecureRandom random;
-
-    Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom random) {
-        this.store = store;
-        this.dataDir = dataDir;
-        this.clock = clock;
-        this.random = random;
-    }
 
     /**
      * Returns an instance for the SQLite store in a data directory.

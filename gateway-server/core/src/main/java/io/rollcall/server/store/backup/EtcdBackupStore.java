@@ -21,7 +21,7 @@ record EtcdBackupStore(Etcd etcd, String prefix) implements BackupStore {
 
     @Override
     public StoreContent read() throws IOException {
-        return new EtcdRegistry(etcd, prefix).read();
+        return new EtcdRegistry(etcd, new EtcdKeys(prefix)).read();
     }
 
     @Override

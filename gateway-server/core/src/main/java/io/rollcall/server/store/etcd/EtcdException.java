@@ -27,7 +27,6 @@ import java.util.Set;
  * {@code processInternalRaftRequestOnce} in {@code v3_server.go}, and the codes in {@code rpctypes/error.go}.
  */
 public final class EtcdException extends IOException {
-    private static final long serialVersionUID = 1;
 
     /** The prefix of etcd's own error messages. Proxies and gRPC use the same status codes with other meanings. */
     private static final String FROM_ETCD = "etcdserver: ";

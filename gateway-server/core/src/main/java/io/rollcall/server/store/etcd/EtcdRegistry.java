@@ -11,17 +11,8 @@ import java.io.IOException;
 import java.security.SecureRandom;
 
 /** Operations on a whole registry in etcd, for the commands that run outside a gateway. Not thread-safe. */
-public final class EtcdRegistry {
+public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     private static final int CONNECT_ATTEMPTS = 3;
-
-    private final Etcd etcd;
-    private final EtcdKeys keys;
-
-    /** @param prefix the prefix of all keys; must end with a slash */
-    public EtcdRegistry(Etcd etcd, String prefix) {
-        this.etcd = etcd;
-        this.keys = new EtcdKeys(prefix);
-    }
 
     /** Tries a few times if etcd does not respond, but does not wait for etcd as a gateway does. */
     public static EtcdClient connect(GatewayConfig config) throws IOException {

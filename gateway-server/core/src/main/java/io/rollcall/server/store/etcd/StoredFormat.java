@@ -46,7 +46,6 @@ public final class StoredFormat {
 
     /** Thrown when the registry has a format that this version cannot read. */
     static final class TooNewException extends IOException {
-        private static final long serialVersionUID = 1;
 
         TooNewException(int format) {
             super("the registry in etcd has format " + format + ", but this gateway can read only formats up to "

@@ -8,8 +8,6 @@ public final class WriteConflictException extends IOException {
     public static final String MESSAGE =
             "Nothing was changed, because another request changed the same data first. Check the current state and try again.";
 
-    private static final long serialVersionUID = 1;
-
     public WriteConflictException() {
         super(MESSAGE);
     }

@@ -20,14 +20,10 @@ import org.slf4j.event.Level;
  * the three never compete for SQLite's write lock.
  *
  * <p>Each commit is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
+ *
+ * @param database the database of a {@link SqliteStore}, which {@link #close} closes
  */
-public final class SqliteRecordStore implements RecordStore, AutoCloseable {
-    private final Database database;
-
-    /** @param database the database of a {@link SqliteStore}, which {@link #close} closes */
-    public SqliteRecordStore(Database database) {
-        this.database = database;
-    }
+public record SqliteRecordStore(Database database) implements RecordStore, AutoCloseable {
 
     /** Like {@link SqliteStore#open}, for a gateway that keeps its registry in memory. */
     public static SqliteRecordStore open(Path directory) throws IOException {

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * Thrown if the content of a database is damaged or too new, as opposed to a failure of the disk or of permissions.
  */
 public final class UnusableDatabaseException extends IOException {
-    private static final long serialVersionUID = 1;
 
     private final String problem;
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.deletion;
 
+import com.google.common.collect.Sets;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
@@ -8,32 +9,59 @@ import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.threads.SharedExecutors;
+import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.NamespaceDeletion;
+import io.rollcall.server.tenant.state.NamespaceDeletion.Completion;
 import io.rollcall.server.tenant.state.Namespaces;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Creates and connects the parts that delete namespaces and that report damaged namespaces. Thread-safe. */
+/**
+ * Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread, and reports
+ * damaged namespaces. Thread-safe.
+ */
 public final class DeletionService implements Reloadable, AutoCloseable {
     private static final Duration DAMAGE_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(DeletionService.class);
+    private static final long POLL_MILLIS = 100;
+    private static final int POLLS_PER_RETRY = 10;
+    private static final long ERASE_TIMEOUT_SECONDS = 10;
 
     private final Deletions deletions;
-    private final NameUses nameUses;
     private final NamespaceDeleter deleter;
-    private final DeletionWorker worker;
     private final Registry registry;
     private final Alarms alarms;
     private final List<NamespaceRecords> kinds;
+    private final Enrollment enrollment;
+    private final Cluster cluster;
+    private final Clock clock;
+    private final SharedTimer thread = new SharedTimer("namespace-deletion");
+
+    /** The names whose last attempt failed. They are retried less often, and a lasting failure is logged only once. */
+    private final Set<NamespaceName> failing = new HashSet<>();
+
+    private long polls;
 
     /**
      * Stops serving the namespaces that are being deleted or have a damaged record. All other records of namespaces
@@ -51,20 +79,18 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             throws IOException {
         deletions = new Deletions(base, records, registry, cluster.audit());
         Namespaces namespaces = enrollment.state().namespaces().records();
-        nameUses = new NameUses(
-                base.config(),
-                registry,
-                () -> Stream.concat(
-                        blocklist.namespaces(), namespaces.all().stream().map(NamespaceRecord::name)));
-        deleter = new NamespaceDeleter(deletions, namespaces, nameUses, records, base.clock());
-        worker = new DeletionWorker(deletions, registry, enrollment, cluster, base.clock());
+        deleter = new NamespaceDeleter(deletions, namespaces, registry, blocklist, records, base.clock());
+        deleter.configure(base.config());
+        this.enrollment = enrollment;
+        this.cluster = cluster;
+        clock = base.clock();
         this.registry = registry;
         alarms = base.alarms();
         kinds = List.of(
                 blocklist::removeAll, (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
 
         records.problems().forEach(registry::markRecordsDamaged);
-        enrollment.served().deferNewWhile(nameUses::mayHaveMissedADeletion);
+        enrollment.served().deferNewWhile(deleter::mayHaveMissedADeletion);
     }
 
     /**
@@ -74,7 +100,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
      */
     public void start(NamespaceRecords roles, SharedExecutors threads) {
         // The roles are removed first, so that the namespace's administrators cannot add another block.
-        worker.start(Stream.concat(Stream.of(roles), kinds.stream()).toList());
+        List<NamespaceRecords> records =
+                Stream.concat(Stream.of(roles), kinds.stream()).toList();
+        thread.execute(() -> pollWhilePending(records));
         reportDamage();
         threads.repeat(this::reportDamage, DAMAGE_CHECK_INTERVAL);
     }
@@ -90,12 +118,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
 
     @Override
     public void configure(GatewayConfig changed) {
-        nameUses.configure(changed);
-    }
-
-    @Override
-    public void close() {
-        worker.close();
+        deleter.configure(changed);
     }
 
     /** Keeps an alarm active for each namespace whose stored data is damaged. */
@@ -111,5 +134,76 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         alarms.retain(
                 AlarmType.NAMESPACE_DAMAGED,
                 subject -> damaged.containsKey(subject.namespace().orElseThrow()));
+    }
+
+    /** The last poll finds nothing, and clears the acknowledgments. The worker then sleeps until a deletion begins. */
+    private void pollWhilePending(List<NamespaceRecords> records) {
+        CompletableFuture<?> next = deletions.whenPending();
+        try {
+            poll(records);
+        } finally {
+            next.thenRun(() -> thread.schedule(() -> pollWhilePending(records), POLL_MILLIS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void poll(List<NamespaceRecords> records) {
+        cluster.acknowledgeDeletions(deletions.pendingIds());
+        boolean isRetryDue = ++polls % POLLS_PER_RETRY == 0;
+        for (NamespaceName name :
+                isRetryDue ? deletions.pending() : Sets.difference(deletions.pending(), Set.copyOf(failing))) {
+            try {
+                if (registry.owns(name)
+                        && deletions.find(name).filter(this::isAcknowledged).isPresent()) {
+                    complete(name, records);
+                }
+                if (deletions.find(name).filter(NamespaceDeletion::isComplete).isPresent()) {
+                    enrollment.refresh(name); // The old credentials must be refused before the name is served again.
+                    deletions.tryEnd(name);
+                }
+                failing.remove(name);
+            } catch (IOException | ExecutionException | TimeoutException e) {
+                if (failing.add(name)) {
+                    log.atWarn()
+                            .addKeyValue("namespace", name)
+                            .setCause(e)
+                            .log("cannot complete the deletion of namespace {}; retrying", name);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+
+    /** A peer that has not seen the deletion could still forward a call from the deleted namespace into the next one. */
+    private boolean isAcknowledged(NamespaceDeletion deletion) {
+        return cluster.status().stream().flatMap(ClusterStatus::peers).allMatch(peer -> peer.deletions()
+                .contains(deletion.id()));
+    }
+
+    private void complete(NamespaceName name, List<NamespaceRecords> records)
+            throws IOException, ExecutionException, TimeoutException, InterruptedException {
+        // Read the revision before the record. If another gateway completes the deletion afterwards, any data of the
+        // name's next user has a later revision, and the erasure is refused.
+        long revision = registry.revision(name);
+        NamespaceDeletion deletion = deletions.refresh(name).orElse(null);
+        if (deletion == null || deletion.isComplete() || !isAcknowledged(deletion)) {
+            return;
+        }
+        List<Change> whileIncomplete = List.of(deletions.change(name, deletion, deletion));
+        long erased = registry.erase(name, revision).get(ERASE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        for (NamespaceRecords kind : records) {
+            kind.removeAll(name.value(), whileIncomplete);
+        }
+        deletions.replace(deletion, deletion.with(new Completion(clock.instant(), registry.id(), erased)), List.of());
+        log.atInfo().addKeyValue("namespace", name).log("namespace {} has been deleted", name);
+    }
+
+    /** The thread is not interrupted, because an interrupt would make a running disk flush fail. */
+    @Override
+    public void close() {
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread.shutdown();
+        deletions.stopWaiting();
     }
 }

@@ -1,10 +1,13 @@
 package io.rollcall.server.tenant.deletion;
 
+import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.state.Administrator;
+import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
@@ -14,12 +17,15 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts deletions, and keeps a name from being used again while anything of its last user remains. Thread-safe. */
@@ -28,9 +34,13 @@ public final class NamespaceDeleter {
 
     private final Deletions deletions;
     private final Namespaces namespaces;
-    private final NameUses uses;
+    private final Registry registry;
+    private final CertificateBlocklist blocklist;
     private final DamagedRecords damaged;
     private final Clock clock;
+
+    /** The namespaces in this gateway's configuration file. */
+    private volatile Set<NamespaceName> configured = Set.of();
 
     /** The reason why a namespace that has data is not served. */
     public enum Cause {
@@ -42,10 +52,17 @@ public final class NamespaceDeleter {
     /** @param nodes the number of stored nodes, or 0 if they cannot be read */
     public record Unserved(NamespaceName name, Cause cause, int nodes) {}
 
-    NamespaceDeleter(Deletions deletions, Namespaces namespaces, NameUses uses, DamagedRecords damaged, Clock clock) {
+    NamespaceDeleter(
+            Deletions deletions,
+            Namespaces namespaces,
+            Registry registry,
+            CertificateBlocklist blocklist,
+            DamagedRecords damaged,
+            Clock clock) {
         this.deletions = deletions;
         this.namespaces = namespaces;
-        this.uses = uses;
+        this.registry = registry;
+        this.blocklist = blocklist;
         this.damaged = damaged;
         this.clock = clock;
     }
@@ -53,19 +70,19 @@ public final class NamespaceDeleter {
     /** Returns the namespaces that are damaged, are being deleted, or have data although nothing defines them. */
     public List<Unserved> unserved() {
         Set<NamespaceName> deleting = deletions.pending();
-        SortedMap<NamespaceName, Integer> candidates = new TreeMap<>(uses.withData());
+        SortedMap<NamespaceName, Integer> candidates = new TreeMap<>(withData());
         deleting.forEach(name -> candidates.putIfAbsent(name, 0));
         List<Unserved> unserved = new ArrayList<>();
         candidates.forEach((name, nodes) -> {
             if (deleting.contains(name)) {
                 unserved.add(new Unserved(name, Cause.DELETING, nodes));
-            } else if (uses.isDamaged(name)) {
+            } else if (registry.damaged().containsKey(name)) {
                 unserved.add(new Unserved(name, Cause.DAMAGED, nodes));
             } else if (namespaces
                             .find(name.value())
                             .filter(NamespaceRecord::isServed)
                             .isEmpty()
-                    && !uses.isConfigured(name)) {
+                    && !configured.contains(name)) {
                 unserved.add(new Unserved(name, Cause.UNCONFIGURED, nodes));
             }
         });
@@ -79,7 +96,7 @@ public final class NamespaceDeleter {
      * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
      */
     public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
-        if (!uses.isConfigured(name)) {
+        if (!configured.contains(name)) {
             // These records are replaced first. A damaged revocation is discarded only once the deletion is stored.
             damaged.discard(name, EnumSet.of(Kind.NAMESPACE, Kind.NAMESPACE_DELETION));
         }
@@ -103,7 +120,7 @@ public final class NamespaceDeleter {
             deletions.refresh(name);
             return;
         }
-        if (!uses.withData().containsKey(name) && !deletions.pending().contains(name)) {
+        if (!withData().containsKey(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
         deletions.replace(previous, deletion, by.and(List.of(Change.check(Kind.NAMESPACE, name.value(), null))));
@@ -112,7 +129,7 @@ public final class NamespaceDeleter {
     /** Implements {@link ManagedNamespaces.NameCheck}. */
     public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
         List<Change> conditions = requireAvailable(name);
-        if (uses.withData().containsKey(name)) {
+        if (withData().containsKey(name)) {
             throw new ChangeRefusedException(
                     "an earlier namespace named " + name + " still has data; choose another name, or"
                             + " delete that data with 'rollcall namespace delete " + name + "'");
@@ -134,7 +151,7 @@ public final class NamespaceDeleter {
     }
 
     private void requireNotConfigured(NamespaceName name, String remedy) throws ChangeRefusedException {
-        if (uses.isConfigured(name)) {
+        if (configured.contains(name)) {
             throw new ChangeRefusedException(
                     "the configuration file of this gateway defines the namespace " + name + remedy);
         }
@@ -145,5 +162,28 @@ public final class NamespaceDeleter {
                 .whenEnded(name)
                 .completeOnTimeout(false, WAIT_SECONDS, TimeUnit.SECONDS)
                 .join();
+    }
+
+    void configure(GatewayConfig changed) {
+        configured = changed.ownSettings().keySet();
+    }
+
+    /** Returns the names that have stored data, each with its number of nodes. */
+    private Map<NamespaceName, Integer> withData() {
+        Map<NamespaceName, Integer> nodes = new HashMap<>();
+        Stream.concat(blocklist.namespaces(), namespaces.all().stream().map(NamespaceRecord::name))
+                .forEach(name -> nodes.put(new NamespaceName(name), 0));
+        registry.withData()
+                .forEach((name, state) -> nodes.put(name, state.nodes().size()));
+        registry.damaged().keySet().forEach(name -> nodes.put(name, 0));
+        return nodes;
+    }
+
+    /**
+     * Returns whether the name has registry data while this gateway is not known to be current. That data may belong
+     * to a namespace that was deleted in the meantime, because the records arrive on separate watches.
+     */
+    boolean mayHaveMissedADeletion(NamespaceName name) {
+        return !registry.freshness().age().isZero() && registry.withData().containsKey(name);
     }
 }

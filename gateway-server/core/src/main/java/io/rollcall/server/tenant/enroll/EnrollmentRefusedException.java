@@ -4,7 +4,6 @@ import java.util.Locale;
 
 /** Thrown when a request for credentials is refused. The client receives the message, which has no secret. */
 public final class EnrollmentRefusedException extends Exception {
-    private static final long serialVersionUID = 1;
 
     /** The error codes of {@code docs/reference/protocol.md#enrollment}. */
     public enum Reason {

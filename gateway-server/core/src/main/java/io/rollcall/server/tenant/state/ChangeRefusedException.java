@@ -1,19 +1,31 @@
 package io.rollcall.server.tenant.state;
 
-/** Thrown when an administrator's change is refused. The message is a clause that explains why and what to do. */
+/** Thrown when an administrator's change is refused. The message is shown to the user. */
 public final class ChangeRefusedException extends Exception {
-    private static final long serialVersionUID = 1;
-
     private final String reason;
 
-    public ChangeRefusedException(String message) {
-        this("refused", message);
+    public ChangeRefusedException(String cause) {
+        this("refused", cause);
     }
 
-    /** @param reason the stable name of the refusal in the administration API */
-    public ChangeRefusedException(String reason, String message) {
-        super(message);
+    /**
+     * Creates a refusal whose message states that nothing was changed.
+     *
+     * @param reason the stable name of the refusal in the administration API
+     * @param cause a clause that explains why and what to do, whose final period is optional
+     */
+    public ChangeRefusedException(String reason, String cause) {
+        this(reason, "Nothing was changed: ", cause.endsWith(".") ? cause : cause + ".");
+    }
+
+    private ChangeRefusedException(String reason, String prefix, String text) {
+        super(prefix + text);
         this.reason = reason;
+    }
+
+    /** Returns a refusal with a complete message, as needed if the change may have had an effect. */
+    public static ChangeRefusedException withMessage(String reason, String message) {
+        return new ChangeRefusedException(reason, "", message);
     }
 
     public String reason() {

@@ -1,7 +1,6 @@
 package io.rollcall.server.tenant.state;
 
 import com.google.common.collect.Comparators;
-import com.nimbusds.jwt.JWTClaimsSet;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.PemText;
@@ -11,8 +10,6 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Date;
-import java.util.UUID;
 
 /** Signs the certificates and tokens of one managed namespace with one CA. Thread-safe. */
 public final class SigningKeys {
@@ -53,16 +50,8 @@ public final class SigningKeys {
             spec = spec.asPeer(namespace, identity.nodeId().orElseThrow());
         }
         X509Certificate certificate = certificates.certify(spec, key);
-        JWTClaimsSet claims = new JWTClaimsSet.Builder()
-                .issuer(issuer(config, namespace))
-                .subject(spiffeId)
-                .audience(config.audience())
-                .issueTime(Date.from(now))
-                .expirationTime(Date.from(expiry))
-                .jwtID(UUID.randomUUID().toString())
-                .claim("cnf", TokenSigner.confirmation(certificate))
-                .build();
-        return new Signed(PemText.of(certificate), tokens.sign(claims));
+        String token = tokens.sign(issuer(config, namespace), spiffeId, config.audience(), certificate, now, expiry);
+        return new Signed(PemText.of(certificate), token);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
@@ -18,6 +19,8 @@ import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.testing.RsaKeys;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +41,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralSubtree;
+import org.bouncycastle.asn1.x509.NameConstraints;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,7 +173,7 @@ class ClientChainTest {
         ClientTrustManager both = trusting(oldRoot, root);
         assertAccepted(both, leaf, intermediate.authority(), crossSignedIntermediate);
         Path crl = Files.writeString(
-                directory.resolve("crl.pem"), oldRoot.revocationList(crossSignedIntermediate) + root.revocationList());
+                directory.resolve("crl.pem"), TestCrls.of(oldRoot, crossSignedIntermediate) + TestCrls.of(root));
         ClientTrustManager oneRevoked = trusting(Optional.of(crl), oldRoot, root);
         assertAccepted(oneRevoked, leaf, crossSignedIntermediate, intermediate.authority());
         assertRefused(
@@ -287,12 +295,15 @@ class ClientChainTest {
                 oversized("8193 bits in its RSA key", spec -> spec.keys(longModulus)),
                 oversized("33 bits in its RSA exponent", spec -> spec.keys(longExponent)),
                 oversized("3073 bits in its DSA key", spec -> spec.keys(longDsa)),
-                oversized("bytes of name constraints", spec -> spec.permittedUris(hosts)),
+                oversized("bytes of name constraints", spec -> spec.extension(permittedUris(hosts))),
                 oversized(
                         "bytes of certificate policies",
-                        spec -> spec.extension(Extensions.CERTIFICATE_POLICIES, new byte[1025])),
+                        spec -> spec.extension(new Extension(
+                                new ASN1ObjectIdentifier(Extensions.CERTIFICATE_POLICIES), false, new byte[1025]))),
                 oversized(
-                        "bytes of policy mappings", spec -> spec.extension(Extensions.POLICY_MAPPINGS, new byte[257])));
+                        "bytes of policy mappings",
+                        spec -> spec.extension(new Extension(
+                                new ASN1ObjectIdentifier(Extensions.POLICY_MAPPINGS), false, new byte[257]))));
     }
 
     private static Arguments oversized(String message, UnaryOperator<CertificateSpec> change) {
@@ -325,8 +336,9 @@ class ClientChainTest {
         for (int i = 0; i < 99; i++) {
             node = node.host("a.example");
         }
-        CertificateAuthority named = CertificateAuthority.selfSigned(ca("named").permittedUris("rollcall.dev"), CLOCK);
-        CertificateAuthority between = intermediateCa(root, ca("between").permittedUris("rollcall.dev"));
+        CertificateAuthority named =
+                CertificateAuthority.selfSigned(ca("named").extension(permittedUris("rollcall.dev")), CLOCK);
+        CertificateAuthority between = intermediateCa(root, ca("between").extension(permittedUris("rollcall.dev")));
         ClientTrustManager trust = trusting(root, named);
         String message = "has 101 subject alternative names (expected: at most 100)";
         assertAccepted(trust, root.certificate(node).certificate());
@@ -380,16 +392,16 @@ class ClientChainTest {
     @ParameterizedTest
     @ValueSource(strings = {"rollcall.dev", ".dev"})
     void namesThatACaPermits_areAccepted(String host) throws Exception {
-        CertificateAuthority named = CertificateAuthority.selfSigned(ca("named").permittedUris(host), CLOCK);
+        CertificateAuthority named = CertificateAuthority.selfSigned(ca("named").extension(permittedUris(host)), CLOCK);
         assertAccepted(trusting(named), named.certificate(alpha.nodeSpec(1)).certificate());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"other.example", ".rollcall.dev", "dev"})
     void nameConstraints_areEnforcedForTrustAnchorsAndIntermediates(String host) throws Exception {
-        CertificateAuthority named = CertificateAuthority.selfSigned(ca("named").permittedUris(host), CLOCK);
+        CertificateAuthority named = CertificateAuthority.selfSigned(ca("named").extension(permittedUris(host)), CLOCK);
         CertificateAuthority intermediateIssuer =
-                intermediateCa(root, ca("between").permittedUris(host));
+                intermediateCa(root, ca("between").extension(permittedUris(host)));
         assertRefused(
                 Reason.CERTIFICATE_CONSTRAINT,
                 "the CA 'CN=named' has name constraints that do not permit the names in the certificate"
@@ -553,5 +565,16 @@ class ClientChainTest {
         assertThat(SignatureProviders.forChain(List.of(leaf))).isEqualTo("RollcallSignatures");
         assertThat(SignatureProviders.forChain(List.of(leaf, unusual.authority())))
                 .isNull();
+    }
+
+    private static Extension permittedUris(String... hosts) {
+        GeneralSubtree[] subtrees = Stream.of(hosts)
+                .map(host -> new GeneralSubtree(new GeneralName(GeneralName.uniformResourceIdentifier, host)))
+                .toArray(GeneralSubtree[]::new);
+        try {
+            return Extension.create(Extension.nameConstraints, true, new NameConstraints(subtrees, null));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

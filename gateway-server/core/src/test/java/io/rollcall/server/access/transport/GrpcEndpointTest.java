@@ -9,8 +9,6 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.CertificateSpec.KeyUse;
-import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.access.trust.ClientTrustManager;
@@ -28,6 +26,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,18 +140,20 @@ class GrpcEndpointTest {
     void aCertificateWithoutServerUsage_isRefused() throws Exception {
         CertificateAuthority root = CertificateAuthority.selfSigned(DevCerts.authoritySpec("x"), clock);
         CertificateSpec server = CertificateSpec.server("CN=gateway");
-        Path encryptionOnly = writePemFiles("encrypts", root.certificate(server.keyUses(KeyUse.KEY_ENCIPHERMENT)));
+        Path encryptionOnly = writePemFiles("encrypts", root.certificate(server.keyUses(KeyUsage.keyEncipherment)));
         assertRefused(
                 encryptionOnly,
                 keyOf("encrypts"),
                 "server certificate: " + encryptionOnly
                         + " has a keyUsage extension that lacks digitalSignature, which a TLS server needs"
                         + "; use a TLS server certificate");
-        Path clientOnly = writePemFiles("clients", root.certificate(server.purposes(Purpose.CLIENT_AUTH)));
+        Path clientOnly = writePemFiles("clients", root.certificate(server.purposes(KeyPurposeId.id_kp_clientAuth)));
         assertRefused(
                 clientOnly, keyOf("clients"), clientOnly + " has an extendedKeyUsage extension that lacks serverAuth");
 
-        Path both = writePemFiles("both", root.certificate(server.purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH)));
+        Path both = writePemFiles(
+                "both",
+                root.certificate(server.purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth)));
         endpoint(0, both, keyOf("both")).close();
         Path neither =
                 writePemFiles("neither", root.certificate(server.keyUses().purposes()));

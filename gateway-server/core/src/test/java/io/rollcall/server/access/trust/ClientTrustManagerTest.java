@@ -11,8 +11,6 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.CertificateSpec.KeyUse;
-import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.access.cert.CertificateRefusedException;
 import io.rollcall.server.access.cert.HandshakeFailure;
@@ -43,6 +41,8 @@ import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERSequence;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +90,9 @@ class ClientTrustManagerTest {
         return Stream.of(
                 Arguments.of("a node", nodeSpec),
                 Arguments.of("no extendedKeyUsage", nodeSpec.purposes()),
-                Arguments.of("serverAuth and clientAuth", nodeSpec.purposes(Purpose.SERVER_AUTH, Purpose.CLIENT_AUTH)),
+                Arguments.of(
+                        "serverAuth and clientAuth",
+                        nodeSpec.purposes(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth)),
                 Arguments.of("an additional DNS SAN", nodeSpec.host("node-1.example")));
     }
 
@@ -136,14 +138,14 @@ class ClientTrustManagerTest {
                 Arguments.of("a CA", node.asAuthority(0), "must not be a CA certificate"),
                 Arguments.of(
                         "may sign certificates",
-                        node.keyUses(KeyUse.DIGITAL_SIGNATURE, KeyUse.KEY_CERT_SIGN),
+                        node.keyUses(KeyUsage.digitalSignature, KeyUsage.keyCertSign),
                         "must not be a CA certificate"),
                 Arguments.of("no keyUsage", node.keyUses(), "keyUsage must include digitalSignature"),
                 Arguments.of(
                         "other keyUsage",
-                        node.keyUses(KeyUse.KEY_ENCIPHERMENT),
+                        node.keyUses(KeyUsage.keyEncipherment),
                         "keyUsage must include digitalSignature"),
-                Arguments.of("serverAuth only", node.purposes(Purpose.SERVER_AUTH), "clientAuth"),
+                Arguments.of("serverAuth only", node.purposes(KeyPurposeId.id_kp_serverAuth), "clientAuth"),
                 Arguments.of(
                         "percent-encoding", nameless.uri(nodeUri.replace("alpha", "alph%61")), "expected spiffe://"),
                 Arguments.of(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.access.cert.RevocationList;
@@ -92,7 +93,7 @@ class TrustPolicyTest {
                         certs.namespace("alpha").nodeSpec(2).validity(NOW, NOW.plus(Duration.ofDays(30))))
                 .certificate();
         writeBundle(first, second);
-        writeCrls(first.revocationList() + second.revocationList());
+        writeCrls(TestCrls.of(first) + TestCrls.of(second));
         load();
     }
 
@@ -142,7 +143,7 @@ class TrustPolicyTest {
     @Test
     void aCrl_revokesOnlyTheListedCertificate() throws Exception {
         assertTrusted(issuedByFirst);
-        writeCrls(first.revocationList(issuedByFirst) + second.revocationList());
+        writeCrls(TestCrls.of(first, issuedByFirst) + TestCrls.of(second));
         load();
         assertRefused(issuedByFirst, "revoked by a CRL");
         assertTrusted(issuedBySecond);
@@ -150,7 +151,7 @@ class TrustPolicyTest {
 
     @Test
     void aDerEncodedCrl_isRead() throws Exception {
-        String pem = first.revocationList(issuedByFirst);
+        String pem = TestCrls.of(first, issuedByFirst);
         Files.write(crl, Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z0-9 ]+-----", "")));
         load();
         assertRefused(issuedByFirst, "revoked");
@@ -166,10 +167,10 @@ class TrustPolicyTest {
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
         writeBundle(root, intermediate);
-        writeCrls(root.revocationList());
+        writeCrls(TestCrls.of(root));
         load();
         assertTrusted(node);
-        writeCrls(root.revocationList(intermediate.authority()));
+        writeCrls(TestCrls.of(root, intermediate.authority()));
         load();
         assertRefused(node, "revoked");
     }
@@ -183,18 +184,18 @@ class TrustPolicyTest {
     @Test
     void i3_aCrlFromAnUntrustedCa_isRejected_evenWithTheSameName() throws Exception {
         CertificateAuthority foreign = CertificateAuthority.selfSigned(DevCerts.authoritySpec("beta"), clock);
-        writeCrls(foreign.revocationList());
+        writeCrls(TestCrls.of(foreign));
         assertLoadFails(crl + ": the CRL issued by 'CN=Rollcall development CA beta");
         CertificateAuthority sameNameCa = CertificateAuthority.selfSigned(DevCerts.authoritySpec("alpha"), clock);
-        writeCrls(sameNameCa.revocationList());
+        writeCrls(TestCrls.of(sameNameCa));
         assertLoadFails("is not signed by a CA in the trust bundle");
     }
 
     /** Without an active CRL, accepting the damaged CRL would serve the namespace without its revocations. */
     @Test
     void i3_aDamagedCrlOfATrustedCa_isRejected_evenIfNoCrlIsActive() throws Exception {
-        byte[] der = Base64.getMimeDecoder()
-                .decode(first.revocationList(issuedByFirst).replaceAll("-----[^-]+-----", ""));
+        byte[] der =
+                Base64.getMimeDecoder().decode(TestCrls.of(first, issuedByFirst).replaceAll("-----[^-]+-----", ""));
         der[der.length - 1] ^= 1;
         writeCrls("-----BEGIN X509 CRL-----\n" + Base64.getMimeEncoder().encodeToString(der)
                 + "\n-----END X509 CRL-----\n");
@@ -204,12 +205,12 @@ class TrustPolicyTest {
 
     @Test
     void i3_anUnreadableCrl_isRejected() throws Exception {
-        String good = first.revocationList();
+        String good = TestCrls.of(first);
         writeCrls("");
         assertLoadFails("contains no revocation list");
         writeCrls(good.substring(0, good.length() - 60));
         assertLoadFails("is damaged");
-        writeCrls(good + second.revocationList().substring(0, 200));
+        writeCrls(good + TestCrls.of(second).substring(0, 200));
         assertLoadFails("is damaged");
         Files.delete(crl);
         assertLoadFails(crl + " cannot be read (NoSuchFileException)");
@@ -267,29 +268,29 @@ class TrustPolicyTest {
     @Test
     void i3_aCrlDatedInTheFuture_isRejected() throws Exception {
         TestClock ahead = new TestClock(NOW.plusSeconds(60));
-        writeCrls(new CertificateAuthority(first.credential(), ahead).revocationList());
+        writeCrls(TestCrls.of(new CertificateAuthority(first.credential(), ahead)));
         assertLoadFails("is dated in the future");
     }
 
     @Test
     void i3_aCrlOlderThanTheActiveOne_isRejected_andRevocationsRemain() throws Exception {
-        writeCrls(first.numberedRevocationList(7, issuedByFirst) + second.revocationList());
+        writeCrls(TestCrls.numbered(first, 7, issuedByFirst) + TestCrls.of(second));
         load();
-        writeCrls(first.numberedRevocationList(6) + second.revocationList());
+        writeCrls(TestCrls.numbered(first, 6) + TestCrls.of(second));
         assertLoadFails("the CRL issued by 'CN=Rollcall development CA alpha, OU=Rollcall development'"
                 + " is older (number 6, issued ");
         assertRefused(issuedByFirst, "revoked");
 
-        writeCrls(first.numberedRevocationList(7) + second.revocationList());
+        writeCrls(TestCrls.numbered(first, 7) + TestCrls.of(second));
         load(); // A CRL that has the same CRL number as the active CRL is accepted.
         assertTrusted(issuedByFirst);
     }
 
     @Test
     void i3_aFileThatOmitsTheRevocationsOfATrustedCa_isRejected_untilThatCaIsRemoved() throws Exception {
-        writeCrls(first.revocationList(issuedByFirst) + second.revocationList());
+        writeCrls(TestCrls.of(first, issuedByFirst) + TestCrls.of(second));
         load();
-        writeCrls(second.revocationList());
+        writeCrls(TestCrls.of(second));
         assertLoadFails("lacks the CRL of 'CN=Rollcall development CA alpha");
         assertRefused(issuedByFirst, "revoked");
 
@@ -301,27 +302,27 @@ class TrustPolicyTest {
     @Test
     void i3_crlsWithoutNumbers_areComparedByDate() throws Exception {
         clock.advance(Duration.ofHours(1));
-        writeCrls(first.numberedRevocationList(7, issuedByFirst));
+        writeCrls(TestCrls.numbered(first, 7, issuedByFirst));
         load();
         TestClock before = new TestClock(clock.instant().minusSeconds(60));
-        writeCrls(new CertificateAuthority(first.credential(), before).revocationList());
+        writeCrls(TestCrls.of(new CertificateAuthority(first.credential(), before)));
         assertLoadFails("is older (issued ");
     }
 
     @Test
     void aLowerCrlNumber_isAccepted_withANewerCrlOrFromAnotherCa() throws Exception {
-        writeCrls(first.numberedRevocationList(7, issuedByFirst));
+        writeCrls(TestCrls.numbered(first, 7, issuedByFirst));
         load();
-        writeCrls(first.numberedRevocationList(5)
-                + first.numberedRevocationList(8, issuedByFirst)
-                + second.numberedRevocationList(1));
+        writeCrls(TestCrls.numbered(first, 5)
+                + TestCrls.numbered(first, 8, issuedByFirst)
+                + TestCrls.numbered(second, 1));
         load();
         assertRefused(issuedByFirst, "revoked");
 
         // A CA that is recreated with the same name and new keys restarts its CRL numbers.
         CertificateAuthority recreated = CertificateAuthority.selfSigned(DevCerts.authoritySpec("alpha"), clock);
         writeBundle(recreated, second);
-        writeCrls(recreated.numberedRevocationList(1));
+        writeCrls(TestCrls.numbered(recreated, 1));
         load();
         assertThat(active.revocations().crls()).hasSize(1);
     }
@@ -329,7 +330,7 @@ class TrustPolicyTest {
     @Test
     void anOutdatedCrl_isApplied_andReportsItsNextUpdate() throws Exception {
         clock.advance(Duration.ofDays(6)); // The second CA's CRL is outdated after 5 days, when that CA expires.
-        writeCrls(second.revocationList(issuedByFirst, issuedBySecond));
+        writeCrls(TestCrls.of(second, issuedByFirst, issuedBySecond));
         load();
 
         assertThat(active.revocations().nextUpdate())
@@ -375,7 +376,7 @@ class TrustPolicyTest {
     @Test
     void i2_expiryOfTheOnlyCa_doesNotBlockKeyRevocation() throws Exception {
         writeBundle(second);
-        writeCrls(second.revocationList());
+        writeCrls(TestCrls.of(second));
         load();
         clock.advance(Duration.ofDays(6));
         Files.writeString(namespace.paths().get("jwks"), "{\"keys\":[]}");
@@ -406,7 +407,7 @@ class TrustPolicyTest {
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
         writeBundle(recreated);
-        writeCrls(first.revocationList(node)); // The retired CA used the same serial number.
+        writeCrls(TestCrls.of(first, node)); // The retired CA used the same serial number.
         load();
         assertRefused(issuedByFirst, "not issued by a CA");
         assertTrusted(node);
@@ -422,7 +423,7 @@ class TrustPolicyTest {
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
         writeBundle(root, intermediate);
-        writeCrls(intermediate.revocationList(node));
+        writeCrls(TestCrls.of(intermediate, node));
         load();
         writeBundle(root);
         load();
@@ -441,11 +442,11 @@ class TrustPolicyTest {
                 .certificate();
         X509Certificate[] chain = {node, old.authority()};
         writeBundle(root, rekeyed);
-        writeCrls(old.revocationList());
+        writeCrls(TestCrls.of(old));
         load();
         ValidPath beforeRevocation = active.validate(chain, NOW);
 
-        writeCrls(old.revocationList(node));
+        writeCrls(TestCrls.of(old, node));
         load();
         assertThatThrownBy(() -> active.validate(chain, NOW)).hasMessageContaining("revoked");
         assertThat(beforeRevocation.isStillValid(active, chain, NOW)).isFalse();
@@ -453,7 +454,7 @@ class TrustPolicyTest {
 
     @Test
     void i4_theNumberOfCrls_andOfTheirPossibleSigners_isLimited() throws Exception {
-        writeCrls(first.revocationList().repeat(101));
+        writeCrls(TestCrls.of(first).repeat(101));
         assertLoadFails("contains 101 CRLs (expected: at most 100)");
 
         writeCrls(buildCrl(withoutKeyIdentifier -> {}));

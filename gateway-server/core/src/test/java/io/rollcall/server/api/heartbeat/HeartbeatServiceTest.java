@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.access.grpc.CurrentCall;
+import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.error.NoOwnerRetry;
@@ -58,10 +59,10 @@ class HeartbeatServiceTest {
                 Clock.systemUTC(),
                 System::nanoTime);
         service = new HeartbeatService(
-                registry,
                 new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
                 NoOwnerRetry.NONE,
-                duplicates,
+                new HeartbeatMessages(registry, duplicates, new ReplyEnvelope(registry.id(), registry.freshness())),
+                registry.freshness(),
                 deferredTasks::add);
         Registrations.register(registry.of(ALPHA), 1, 11);
     }

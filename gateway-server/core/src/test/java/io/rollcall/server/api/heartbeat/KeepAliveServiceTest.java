@@ -2,6 +2,7 @@ package io.rollcall.server.api.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.error.ManualNoOwnerRetry;
 import io.rollcall.server.base.error.NoOwnerRetry;
@@ -62,14 +63,17 @@ class KeepAliveServiceTest {
     private void open(NoOwnerRetry retry) {
         stream = new KeepAliveService(
                         new Caller.NodeCaller(ALPHA, NODE_1),
-                        new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
-                        retry,
-                        new HeartbeatMessages(
-                                registry,
-                                new DuplicateNodeDetector(new Alarms(Clock.systemUTC(), namespace -> {}), ticker)),
-                        freshness,
-                        client,
-                        deferredTasks::add)
+                        new HeartbeatService(
+                                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
+                                retry,
+                                new HeartbeatMessages(
+                                        registry,
+                                        new DuplicateNodeDetector(
+                                                new Alarms(Clock.systemUTC(), namespace -> {}), ticker),
+                                        new ReplyEnvelope(registry.id(), registry.freshness())),
+                                freshness,
+                                deferredTasks::add),
+                        client)
                 .start();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.AsyncService;
 import java.util.Map;
@@ -28,9 +29,11 @@ class EncodedRepliesTest {
 
     @Test
     void theService_hasTheSameMethods_includingTheEncodedOnes() {
-        EncodedReplies replies = EncodedReplies.of(generated.getServiceDescriptor())
-                .unary(GatewayServiceGrpc.getGetNodesMethod(), (request, reply) -> {})
-                .stream(GatewayServiceGrpc.getWatchNodesMethod(), (request, reply) -> {});
+        EncodedReplies replies = new EncodedReplies(generated.getServiceDescriptor())
+                .encoded(GatewayServiceGrpc.getGetNodesMethod(), ServerCalls.asyncUnaryCall((request, reply) -> {}))
+                .encoded(
+                        GatewayServiceGrpc.getWatchNodesMethod(),
+                        ServerCalls.asyncServerStreamingCall((request, reply) -> {}));
         generated.getMethods().stream()
                 .filter(method -> !Set.of("GetNodes", "WatchNodes")
                         .contains(method.getMethodDescriptor().getBareMethodName()))

@@ -75,7 +75,7 @@ class RegistryMessagesTest {
     @Test
     void aConflict_includesBothNodesAndTheReporter_alsoForWatchers() {
         alpha.report(1, 11, 1, 7);
-        assertThat(messages.conflict(alpha.state())).isEmpty();
+        assertThat(RegistryMessages.conflict(alpha.state().leader())).isEmpty();
         alpha.register(3, 33);
         alpha.report(3, 33, 2, 7);
         LeaderConflict conflict = LeaderConflict.newBuilder()
@@ -84,7 +84,7 @@ class RegistryMessagesTest {
                 .setClaimantId(2)
                 .setReportedBy(3)
                 .build();
-        assertThat(messages.conflict(alpha.state())).contains(conflict);
+        assertThat(RegistryMessages.conflict(alpha.state().leader())).contains(conflict);
         assertThat(messages.leader(alpha.state().leader()))
                 .isEqualTo(LeaderState.newBuilder()
                         .setLeaderId(1)

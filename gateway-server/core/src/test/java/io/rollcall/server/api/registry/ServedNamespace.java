@@ -84,7 +84,6 @@ final class ServedNamespace implements AutoCloseable {
                 System::nanoTime);
         service = new RegistryService(
                 registry,
-                leases,
                 TestLease.renewer(leases),
                 SETTINGS.leases(namespace -> Optional.empty()),
                 TestQuotas.of(Map.of(
@@ -97,9 +96,18 @@ final class ServedNamespace implements AutoCloseable {
                     offloadedLists.incrementAndGet();
                     task.run();
                 },
+                new NodeLists(new RegistryMessages(leases, clock), ticker),
+                new ReplyEnvelope(registry.id(), registry.freshness()),
                 clock,
-                ticker);
-        leaders = new LeaderService(registry, leases, claims, splits, Runnable::run, clock);
+                clock.instant());
+        leaders = new LeaderService(
+                registry,
+                claims,
+                splits,
+                new RegistryMessages(leases, clock),
+                new ReplyEnvelope(registry.id(), registry.freshness()),
+                Runnable::run,
+                clock);
     }
 
     NamespaceRegistry namespace() {

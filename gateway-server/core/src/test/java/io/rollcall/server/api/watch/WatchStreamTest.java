@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Context;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.registry.EncodedReply;
+import io.rollcall.server.api.registry.NodeLists;
+import io.rollcall.server.api.registry.RegistryMessages;
+import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
@@ -68,9 +71,9 @@ class WatchStreamTest {
                 registry,
                 feed,
                 new LostBranchDetector(new Alarms(Clock.systemUTC(), subject -> {}), ticker),
-                leases,
-                Clock.systemUTC(),
-                ticker);
+                new NodeLists(new RegistryMessages(leases, Clock.systemUTC()), ticker),
+                new ChangeMessages(new RegistryMessages(leases, Clock.systemUTC()), ticker),
+                new ReplyEnvelope(registry.id(), registry.freshness()));
     }
 
     @AfterEach

@@ -1,5 +1,7 @@
 package io.rollcall.server.api.watch;
 
+import static io.grpc.stub.ServerCalls.asyncServerStreamingCall;
+
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -14,7 +16,9 @@ import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.registry.EncodedReplies;
 import io.rollcall.server.api.registry.EncodedReply;
+import io.rollcall.server.api.registry.NodeLists;
 import io.rollcall.server.api.registry.RegistryMessages;
+import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
@@ -93,13 +97,14 @@ final class WatchTestServer implements AutoCloseable {
                 registry,
                 feed,
                 new LostBranchDetector(new Alarms(Clock.systemUTC(), subject -> {}), System::nanoTime),
-                leases,
-                Clock.systemUTC(),
-                System::nanoTime);
+                new NodeLists(new RegistryMessages(leases, Clock.systemUTC()), System::nanoTime),
+                new ChangeMessages(new RegistryMessages(leases, Clock.systemUTC()), System::nanoTime),
+                new ReplyEnvelope(registry.id(), registry.freshness()));
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
-                .addService(EncodedReplies.of(GatewayServiceGrpc.getServiceDescriptor()).stream(
-                                GatewayServiceGrpc.getWatchNodesMethod(), service::watchNodes)
+                .addService(new EncodedReplies(GatewayServiceGrpc.getServiceDescriptor())
+                        .encoded(
+                                GatewayServiceGrpc.getWatchNodesMethod(), asyncServerStreamingCall(service::watchNodes))
                         .build())
                 .intercept(new ByteCountingInterceptor())
                 .build()

@@ -25,7 +25,7 @@ public final class TestSettings {
                 values.put(setting, setting.parse(text, Path.of("").toAbsolutePath()));
             }
         }
-        return Settings.of(values);
+        return new Settings(values);
     }
 
     /** Writes a copy of a development configuration that imports no namespace, as etcd requires. */

@@ -16,6 +16,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
@@ -91,7 +92,7 @@ class PeerEndpointTest {
     void start() throws IOException {
         certs = DevCerts.in(directory);
         certs.issue(NodeRange.of("alpha", 1, 1));
-        Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList());
+        Files.writeString(directory.resolve("crl.pem"), TestCrls.of(certs.serverIssuer()));
         config = ConfigReader.read(
                 TestSettings.withoutNamespaces(certs.configuration()),
                 Map.of(
@@ -272,7 +273,7 @@ class PeerEndpointTest {
         Credential credential = certs.serverIssuer().certificate(DevCerts.peer("dev"));
         ManagedChannel peer = channelWith(credential);
         assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
-        Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList(credential.certificate()));
+        Files.writeString(directory.resolve("crl.pem"), TestCrls.of(certs.serverIssuer(), credential.certificate()));
         tls.reload();
         assertThat(callStatus(peer)).isEqualTo(Status.Code.UNAUTHENTICATED);
     }
@@ -290,7 +291,7 @@ class PeerEndpointTest {
                         Instant.now())
                 .chain()
                 .get(0);
-        Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList(serverCertificate));
+        Files.writeString(directory.resolve("crl.pem"), TestCrls.of(certs.serverIssuer(), serverCertificate));
         tls.reload();
         tls.sweep();
         assertThat(peer.isShutdown()).isTrue();

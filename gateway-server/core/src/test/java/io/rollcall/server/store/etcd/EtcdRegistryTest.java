@@ -39,7 +39,7 @@ class EtcdRegistryTest {
     private final EtcdKeys keys = new EtcdKeys("/" + UUID.randomUUID() + "/");
     private final EtcdClient etcd = new EtcdClient(new EtcdAddress(
             SharedEtcd.get().addresses(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
-    private final EtcdRegistry registry = new EtcdRegistry(etcd, keys.prefix());
+    private final EtcdRegistry registry = new EtcdRegistry(etcd, new EtcdKeys(keys.prefix()));
 
     @TempDir
     private Path dir;

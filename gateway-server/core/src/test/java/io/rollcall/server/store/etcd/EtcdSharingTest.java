@@ -289,7 +289,8 @@ class EtcdSharingTest {
         EtcdStoreFixture standby = store(etcd(), "b");
         assertThat(restarted.store.load()).containsOnlyKeys(beta.name());
         assertThat(restarted.store.damaged()).containsOnlyKeys(alpha.name());
-        assertThatThrownBy(new EtcdRegistry(etcd(), prefix)::read).hasMessageContaining("delete the damaged namespace");
+        assertThatThrownBy(new EtcdRegistry(etcd(), new EtcdKeys(prefix))::read)
+                .hasMessageContaining("delete the damaged namespace");
 
         startOn(restarted);
         restarted.store.commit(List.of(alpha.erase()));

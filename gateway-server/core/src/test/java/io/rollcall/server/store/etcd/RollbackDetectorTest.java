@@ -122,7 +122,7 @@ class RollbackDetectorTest {
     }
 
     private void adopt() throws IOException {
-        new EtcdRegistry(etcd, keys.prefix()).adopt(random);
+        new EtcdRegistry(etcd, new EtcdKeys(keys.prefix())).adopt(random);
     }
 
     @Test

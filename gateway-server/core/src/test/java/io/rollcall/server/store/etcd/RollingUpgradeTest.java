@@ -67,7 +67,8 @@ class RollingUpgradeTest {
         assertThatThrownBy(this::open)
                 .hasMessageContaining("has format " + next)
                 .hasMessageContaining("run the same version");
-        assertThatThrownBy(new EtcdRegistry(etcd, keys.prefix())::read).hasMessageContaining("has format " + next);
+        assertThatThrownBy(new EtcdRegistry(etcd, new EtcdKeys(keys.prefix()))::read)
+                .hasMessageContaining("has format " + next);
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.namespace;
 
+import io.rollcall.devcerts.testing.TestCrls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +15,7 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.access.limits.GatewayBudget;
@@ -136,7 +138,7 @@ class NamespaceEditorTest {
 
     /** Returns a file that revokes the node, and that needs several chunks because of the text before the CRL. */
     private String largeCrl(int number) {
-        return ("version " + number + "\n").repeat(30_000) + ca.numberedRevocationList(number, node);
+        return ("version " + number + "\n").repeat(30_000) + TestCrls.numbered(ca, number, node);
     }
 
     private void assertRevoked() {
@@ -147,9 +149,9 @@ class NamespaceEditorTest {
     @Test
     void i3_aCrlThatLosesTheRaceWithANewerOne_isRefused() {
         TestNamespaces slow = start();
-        apply(slow, ca.numberedRevocationList(1));
+        apply(slow, TestCrls.numbered(ca, 1));
         store.race = () -> apply(start(), largeCrl(3));
-        assertThatThrownBy(() -> apply(slow, ca.numberedRevocationList(2))).hasMessageContaining("is older (number 2");
+        assertThatThrownBy(() -> apply(slow, TestCrls.numbered(ca, 2))).hasMessageContaining("is older (number 2");
         start();
         assertRevoked();
     }
@@ -157,13 +159,13 @@ class NamespaceEditorTest {
     @Test
     void i3_aDefinitionWithoutACrl_isRefused_whileTheStoredCrlRevokesACertificate() {
         TestNamespaces gateway = start();
-        apply(gateway, ca.numberedRevocationList(1, node));
+        apply(gateway, TestCrls.numbered(ca, 1, node));
         section.remove("crl");
         assertThatThrownBy(() -> apply(gateway, "")).hasMessageContaining("the definition lacks the CRL of");
         assertRevoked();
 
         section.put("crl", "crl");
-        apply(gateway, ca.numberedRevocationList(2));
+        apply(gateway, TestCrls.numbered(ca, 2));
         section.remove("crl");
         apply(gateway, "");
         assertThat(gateway.records.find("alpha").orElseThrow().external().files())
@@ -173,7 +175,7 @@ class NamespaceEditorTest {
     @Test
     void i3_anImportWithoutACrl_doesNotUndoAnAppliedRevocation() throws IOException {
         TestNamespaces gateway = start();
-        apply(gateway, ca.numberedRevocationList(1, node));
+        apply(gateway, TestCrls.numbered(ca, 1, node));
         section.remove("crl");
 
         assertThatThrownBy(() -> gateway.editor.importSection(definition(""), false))
@@ -181,7 +183,7 @@ class NamespaceEditorTest {
         assertRevoked();
 
         section.put("crl", "crl");
-        assertThat(gateway.editor.importSection(definition(ca.numberedRevocationList(2, node)), false))
+        assertThat(gateway.editor.importSection(definition(TestCrls.numbered(ca, 2, node)), false))
                 .hasToString("APPLIED");
     }
 
@@ -221,7 +223,7 @@ class NamespaceEditorTest {
 
     @Test
     void storedTrust_isServedWhateverTheClockShows() {
-        apply(start(), ca.revocationList(node));
+        apply(start(), TestCrls.of(ca, node));
         for (int days : List.of(-1, 100_000)) {
             clock.advance(Duration.ofDays(days));
             start();
@@ -231,7 +233,7 @@ class NamespaceEditorTest {
 
     @Test
     void aStoredDevelopmentCa_withoutDevMode_raisesAnAlarm_insteadOfStoppingTheStart() {
-        apply(start(), ca.revocationList());
+        apply(start(), TestCrls.of(ca));
         GatewayConfig dev = config;
         config =
                 new GatewayConfig(dev.settings().with(Setting.DEV, false), List.of(), Map.of(), dev.explicitTimeouts());
@@ -247,12 +249,12 @@ class NamespaceEditorTest {
     void i2_anUnreachableKeySetUrl_isRefused_butDoesNotDelayTheCrlIfAnotherGatewayStoredIt() throws IOException {
         TestNamespaces other = start();
         TestNamespaces gateway = start();
-        apply(gateway, ca.revocationList());
+        apply(gateway, TestCrls.of(ca));
         section.put("jwks", "https://localhost:1/keys");
-        assertThatThrownBy(() -> apply(gateway, ca.revocationList(node))).hasMessageContaining("could not be fetched");
+        assertThatThrownBy(() -> apply(gateway, TestCrls.of(ca, node))).hasMessageContaining("could not be fetched");
 
         // A first import does not try the URL, so it stands in for a gateway that can reach it.
-        other.editor.importSection(definition(ca.revocationList(node)), false);
+        other.editor.importSection(definition(TestCrls.of(ca, node)), false);
         gateway.records.findLatest("alpha");
         gateway.served.update();
         assertRevoked();
@@ -264,7 +266,7 @@ class NamespaceEditorTest {
         TestNamespaces gateway = start();
         section.put("jwks", "https://localhost:1/keys");
 
-        assertThatThrownBy(() -> apply(gateway, ca.revocationList())).hasMessageContaining("could not be fetched");
+        assertThatThrownBy(() -> apply(gateway, TestCrls.of(ca))).hasMessageContaining("could not be fetched");
         assertThat(gateway.records.all()).isEmpty();
     }
 
@@ -275,7 +277,7 @@ class NamespaceEditorTest {
         keys = new JWKSet(List.of(valid, exposed)).toString(false).getBytes(UTF_8);
         TestNamespaces gateway = start();
 
-        apply(gateway, ca.revocationList());
+        apply(gateway, TestCrls.of(ca));
 
         ExternalTrust stored = gateway.records.load(
                 ALPHA, gateway.records.find("alpha").orElseThrow().external());
@@ -292,7 +294,7 @@ class NamespaceEditorTest {
         String key = Files.readString(dir.resolve("alpha/node-1/key.pem"));
         bundle += key + key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n\n");
         TestNamespaces gateway = start();
-        apply(gateway, ca.revocationList());
+        apply(gateway, TestCrls.of(ca));
         ExternalTrust stored = gateway.records.load(
                 ALPHA, gateway.records.find("alpha").orElseThrow().external());
         assertThat(stored.trustBundle().read("", 10_000))
@@ -316,13 +318,13 @@ class NamespaceEditorTest {
     @ValueSource(strings = {"crl", "trust-bundle", "jwks"})
     void i4_aFileWithoutRoom_isRefused_andRaisesAnAlarm(String file) {
         TestNamespaces gateway = start();
-        apply(gateway, ca.numberedRevocationList(1, node));
+        apply(gateway, TestCrls.numbered(ca, 1, node));
         String stored = store.rows.toString();
         Runnable release = exhaust(gateway);
         UnaryOperator<String> padding = key -> "\n".repeat(key.equals(file) ? 100_000 : 0);
         bundle += padding.apply("trust-bundle");
         keys = (new String(keys, UTF_8) + padding.apply("jwks")).getBytes(UTF_8);
-        String crl = ca.numberedRevocationList(2) + padding.apply("crl");
+        String crl = TestCrls.numbered(ca, 2) + padding.apply("crl");
 
         assertThatThrownBy(() -> apply(gateway, crl)).hasMessageContaining("memory budget");
         assertThatThrownBy(() -> gateway.editor.importSection(definition(crl), false))
@@ -375,7 +377,7 @@ class NamespaceEditorTest {
         release.run();
         assertThat(List.of(claimed(replica), claimed(start()))).containsOnly(charge);
 
-        apply(replica, ca.numberedRevocationList(3));
+        apply(replica, TestCrls.numbered(ca, 3));
         assertThat(claimed(replica)).isZero();
     }
 

@@ -8,6 +8,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.access.trust.TestTrustPolicies;
@@ -89,7 +90,7 @@ class NamespaceImportTest {
         crl = dir.resolve("alpha/crl.pem");
         jwks = dir.resolve("alpha/jwks.json");
         yaml = dir.resolve("own.yaml");
-        Files.writeString(crl, certs.namespace("alpha").issuer().revocationList());
+        Files.writeString(crl, TestCrls.of(certs.namespace("alpha").issuer()));
         Files.writeString(
                 yaml,
                 Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    crl: alpha/crl.pem\n"));
@@ -427,9 +428,9 @@ class NamespaceImportTest {
     void i3_anOlderCrlAtStartup_isRefused_andTheStoredOneIsServed() throws IOException {
         DevNamespace alpha = DevCerts.in(dir, clock).namespace("alpha");
         X509Certificate node = alpha.node(1).credential().certificate();
-        Files.writeString(crl, alpha.issuer().numberedRevocationList(7, node));
+        Files.writeString(crl, TestCrls.numbered(alpha.issuer(), 7, node));
         start();
-        Files.writeString(crl, alpha.issuer().numberedRevocationList(6));
+        Files.writeString(crl, TestCrls.numbered(alpha.issuer(), 6));
         restart();
         assertThat(policies.find(ALPHA).material().revocations().firstRevoked(List.of(node)))
                 .isPresent();

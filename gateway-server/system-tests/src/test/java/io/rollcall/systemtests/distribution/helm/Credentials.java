@@ -3,9 +3,9 @@ package io.rollcall.systemtests.distribution.helm;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NamespaceName;
 import io.rollcall.devcerts.TokenIssuer;
+import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.EtcdProcess;
 import java.io.IOException;
@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 
 /** Writes the credentials that the guide's reader has prepared. Their CAs are not marked as development CAs. */
 final class Credentials {
@@ -33,7 +34,7 @@ final class Credentials {
                     forAYear(DevCerts.authoritySpec(name).subject("CN=" + name)), clock);
             authorities.put(name, ca);
             write(name + "/ca.pem", ca.credential().certificatePem());
-            write(name + "/crl.pem", ca.revocationList());
+            write(name + "/crl.pem", TestCrls.of(ca));
             tokens.put(name, TokenIssuer.create(new NamespaceName("tenant"), clock));
             write(name + "/jwks.json", tokens.get(name).jwks());
         }
@@ -44,7 +45,7 @@ final class Credentials {
                 "peer",
                 "peer",
                 CertificateSpec.client("CN=peer", "spiffe://example.org/ns/gateway/gateway/rollcall")
-                        .purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH));
+                        .purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth));
     }
 
     /** Makes the gateway's certificate also valid for a forwarded port. */
@@ -97,6 +98,6 @@ final class Credentials {
     void revokeInAlpha(Node node) throws IOException {
         write(
                 "alpha/crl.pem",
-                authorities.get("alpha").revocationList(node.credential().certificate()));
+                TestCrls.of(authorities.get("alpha"), node.credential().certificate()));
     }
 }

@@ -2,7 +2,6 @@ package io.rollcall.devcerts;
 
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.PemText;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 
 /**
  * A directory of development certificates and tokens.
@@ -29,20 +29,11 @@ import java.util.stream.Stream;
  * DIR/alpha/reader-monitor/cert.pem key.pem token.jwt bundle.pem
  * </pre>
  *
- * <p>To create the files, call {@code DevCerts.in(dir).issue(NodeRange.parse("alpha:1-5"))}. Tests can also create
- * credentials that the gateway must refuse:
- *
- * <pre>{@code
- * DevNamespace alpha = DevCerts.open(dir).namespace("alpha");
- * Credential expired = alpha.issuer().certificate(alpha.nodeSpec(7).validity(lastYear, yesterday));
- * String unbound = alpha.tokens().token(alpha.tokens().specFor(expired.certificate()).unbound());
- * }</pre>
- *
  * <p>All certificates and tokens are valid for 30 days and use P-256 and ES256. Methods that access files throw
  * {@link DevCertsException} with a message for the user. A POSIX file system is required. Instances are stateless and
  * thread-safe, and concurrent calls to {@link #issue} on one machine are serialized.
  */
-public final class DevCerts {
+public class DevDirectory {
     /**
      * The organizational unit (OU) in the subject of every development CA. A production gateway looks for this value to
      * detect whether one of its configured CAs is a development CA.
@@ -58,10 +49,10 @@ public final class DevCerts {
     /** The {@code aud} claim of all development tokens. */
     public static final String AUDIENCE = "rollcall-gateway";
 
-    private final Path dir;
-    private final Clock clock;
+    final Path dir;
+    final Clock clock;
 
-    private DevCerts(Path dir, Clock clock) {
+    DevDirectory(Path dir, Clock clock) {
         this.dir = dir.toAbsolutePath().normalize();
         this.clock = clock;
     }
@@ -74,36 +65,6 @@ public final class DevCerts {
         String commonName = "Rollcall development CA " + name;
         return CertificateSpec.authority("OU=" + DEVELOPMENT_MARK + ",CN="
                 + commonName.substring(0, Math.min(commonName.length(), MAX_COMMON_NAME_LENGTH)));
-    }
-
-    /**
-     * Returns an instance whose {@link #issue} method writes to {@code dir}. The directory does not have to exist yet.
-     */
-    public static DevCerts in(Path dir) {
-        return in(dir, Clock.systemUTC());
-    }
-
-    /** Like {@link #in(Path)}, but uses the given clock. */
-    public static DevCerts in(Path dir, Clock clock) {
-        return new DevCerts(dir, clock);
-    }
-
-    /**
-     * Opens a directory that already contains development certificates.
-     *
-     * @throws DevCertsException if the directory contains no development certificates
-     */
-    public static DevCerts open(Path dir) {
-        DevCerts certs = in(dir);
-        if (!Files.isDirectory(certs.dir.resolve(IssuerFiles.DIRECTORY))) {
-            throw new DevCertsException("No development certificates in " + dir + ": run scripts/dev-certs " + dir);
-        }
-        return certs;
-    }
-
-    /** Varargs form of {@link #issue(Collection)}. */
-    public List<Path> issue(NodeRange... ranges) {
-        return issue(List.of(ranges));
     }
 
     /**
@@ -136,29 +97,7 @@ public final class DevCerts {
 
     /** Returns how many nodes have a credentials directory in the given namespace. */
     public int nodes(NamespaceName name) {
-        return DevNamespace.nodes(new OutputDirectory(dir), name).size();
-    }
-
-    /**
-     * Returns the namespace with the given name.
-     *
-     * @throws DevCertsException if the directory has no such namespace
-     */
-    public DevNamespace namespace(String name) {
-        OutputDirectory output = new OutputDirectory(dir);
-        IssuerFiles issuers = new IssuerFiles(output, clock);
-        NamespaceName namespace = new NamespaceName(name);
-        return new DevNamespace(output, namespace, issuers.loadCa(name), issuers.loadTokenIssuer(namespace), clock);
-    }
-
-    /** Returns the CA that issues the gateway's server certificate. Clients must trust this CA. */
-    public CertificateAuthority serverIssuer() {
-        return new IssuerFiles(new OutputDirectory(dir), clock).loadCa(NamespaceName.RESERVED);
-    }
-
-    /** Returns the gateway's server certificate and its private key. */
-    public Credential server() {
-        return serverFiles(new OutputDirectory(dir)).load();
+        return NamespaceFiles.nodes(new OutputDirectory(dir), name).size();
     }
 
     private List<Path> renew(Collection<NodeRange> ranges) {
@@ -168,10 +107,11 @@ public final class DevCerts {
 
         CertificateAuthority server = issuers.renewCa(NamespaceName.RESERVED);
         output.writePublic("gateway/ca.pem", PemText.of(server.authority()));
-        serverFiles(output).renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
+        new CredentialFiles(output, "gateway/")
+                .renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
         new CredentialFiles(output, "gateway/peer/").renew(peer("dev"), server, clock);
-        nodes.forEach((name, ids) -> new DevNamespace(
-                        output, name, issuers.renewCa(name.value()), issuers.loadOrCreateTokenIssuer(name), clock)
+        nodes.forEach((name, ids) -> new NamespaceFiles(
+                        output, name, issuers.renewCa(name.value()), issuers.loadOrCreateTokenSigner(name), clock)
                 .renew(ids));
         // Write gateway.yaml last, so that it never refers to files that do not exist yet.
         output.writePublic(GatewayYaml.FILE, GatewayYaml.of(nodes.keySet()));
@@ -183,11 +123,7 @@ public final class DevCerts {
         return CertificateSpec.client(
                         "CN=Rollcall development gateway " + name,
                         "spiffe://" + TRUST_DOMAIN + "/ns/gateway/gateway/" + name)
-                .purposes(CertificateSpec.Purpose.CLIENT_AUTH, CertificateSpec.Purpose.SERVER_AUTH);
-    }
-
-    private static CredentialFiles serverFiles(OutputDirectory output) {
-        return new CredentialFiles(output, "gateway/");
+                .purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth);
     }
 
     /**
@@ -197,10 +133,10 @@ public final class DevCerts {
     private static NavigableMap<NamespaceName, NavigableSet<Integer>> plan(
             OutputDirectory output, IssuerFiles issuers, Collection<NodeRange> ranges) {
         NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = new TreeMap<>();
-        issuers.namespaces().forEach(name -> nodes.put(name, DevNamespace.nodes(output, name)));
+        issuers.namespaces().forEach(name -> nodes.put(name, NamespaceFiles.nodes(output, name)));
         for (NodeRange range : ranges) {
             NavigableSet<Integer> ids =
-                    nodes.computeIfAbsent(range.namespace(), name -> DevNamespace.nodes(output, name));
+                    nodes.computeIfAbsent(range.namespace(), name -> NamespaceFiles.nodes(output, name));
             range.ids().forEach(ids::add);
             if (ids.size() > NodeRange.MAX_NODES) {
                 throw NodeRange.tooMany(range.namespace(), ids.size());

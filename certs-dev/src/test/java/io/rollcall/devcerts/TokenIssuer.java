@@ -8,6 +8,7 @@ import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.PlainHeader;
 import com.nimbusds.jose.PlainObject;
+import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.Base64URL;
@@ -33,11 +34,13 @@ public final class TokenIssuer {
 
     private final NamespaceName namespace;
     private final TokenSigner key;
+    private final ECPrivateKey privateKey;
     private final Clock clock;
 
     TokenIssuer(NamespaceName namespace, ECPrivateKey key, Clock clock) {
         this.namespace = namespace;
         this.key = new TokenSigner(key);
+        this.privateKey = key;
         this.clock = clock;
     }
 
@@ -89,7 +92,7 @@ public final class TokenIssuer {
                 return new PlainObject(PlainHeader.parse(header), payload).serialize();
             }
             JWSObject token = new JWSObject(JWSHeader.parse(header), payload);
-            token.sign(spec.signer == null ? key.signer() : spec.signer);
+            token.sign(spec.signer == null ? new ECDSASigner(privateKey) : spec.signer);
             return token.serialize();
         } catch (JOSEException | ParseException e) {
             throw new IllegalArgumentException("Cannot create the token: " + e.getMessage(), e);
@@ -104,7 +107,7 @@ public final class TokenIssuer {
         String input = Base64URL.encode(header) + "." + Base64URL.encode(claims);
         try {
             JWSHeader es256 = new JWSHeader(JWSAlgorithm.ES256);
-            return input + "." + key.signer().sign(es256, input.getBytes(StandardCharsets.US_ASCII));
+            return input + "." + new ECDSASigner(privateKey).sign(es256, input.getBytes(StandardCharsets.US_ASCII));
         } catch (JOSEException e) {
             throw new IllegalArgumentException("Cannot sign the token: " + e.getMessage(), e);
         }
