@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.server.access.limits.NamespaceBudget;
-
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore;

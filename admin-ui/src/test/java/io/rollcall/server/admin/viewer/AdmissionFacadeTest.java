@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.viewer;
 
-import io.rollcall.server.access.limits.GatewayBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
@@ -176,19 +176,18 @@ class AdmissionFacadeTest {
                 .hasMessageContaining(expectedMessage);
     }
 
+    @Test
+    void i4_blocks_areCharged_butTheFirstAreNeverRefused() throws Exception {
+        quotas = new NamespaceQuotas(Map.of(ALPHA, TestSettings.DEFAULTS), new GatewayBudget(0, 0));
+        AdmissionFacade full = facade(new CertificateBlocklist(new DisklessStore(), quotas.budget()));
+        for (int serial = 1; serial <= AdmissionFacade.GUARANTEED_BLOCKS; serial++) {
+            full.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
+        }
 
-@Test
-void i4_blocks_areCharged_butTheFirstAreNeverRefused() throws Exception {
-    quotas = new NamespaceQuotas(Map.of(ALPHA, TestSettings.DEFAULTS), new GatewayBudget(0, 0));
-    AdmissionFacade full = facade(new CertificateBlocklist(new DisklessStore(), quotas.budget()));
-    for (int serial = 1; serial <= AdmissionFacade.GUARANTEED_BLOCKS; serial++) {
-        full.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
+        assertRefused("memory budget", () -> full.block(ANA, CERTIFICATE, "one more"));
+        for (CertificateBlock block : full.blocks()) {
+            full.unblock(ANA, block);
+        }
+        assertThat(quotas.budget().memory().claimed()).isZero();
     }
-
-    assertRefused("memory budget", () -> full.block(ANA, CERTIFICATE, "one more"));
-    for (CertificateBlock block : full.blocks()) {
-        full.unblock(ANA, block);
-    }
-    assertThat(quotas.budget().memory().claimed()).isZero();
-}
 }

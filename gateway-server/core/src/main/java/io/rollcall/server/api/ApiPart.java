@@ -116,6 +116,7 @@ public final class ApiPart {
                 actions,
                 interceptors::applyToActions);
         lifecycle.register(nodePort.endpoint()).start();
+        enrollPort.serve();
         lifecycle.register(() -> forwarding.drain(nodePort::disconnectNodes));
         // The feed closes before the node port, so that it can notify watchers while their connections are open.
         lifecycle.register(nodes.feed());

@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.security;
 
-import io.rollcall.devcerts.testing.TestCrls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

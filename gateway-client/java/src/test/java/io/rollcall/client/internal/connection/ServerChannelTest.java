@@ -18,8 +18,8 @@ import io.rollcall.testing.TestPorts;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -131,7 +131,10 @@ class ServerChannelTest {
     private ServerSocket listenSilently() {
         gateway.close();
         // Netty releases the port shortly after the server has closed.
-        return await().ignoreException(BindException.class).until(() -> new ServerSocket(gateway.port(), 50, InetAddress.getLoopbackAddress()), ServerSocket::isBound);
+        return await().ignoreException(BindException.class)
+                .until(
+                        () -> new ServerSocket(gateway.port(), 50, InetAddress.getLoopbackAddress()),
+                        ServerSocket::isBound);
     }
 
     @Test

@@ -1,17 +1,18 @@
 package io.rollcall.client.internal.enrollment;
 
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
-import io.rollcall.client.NodeCredentials;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.Files;
-import java.time.Instant;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.client.NodeCredentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PolledStateTest {
     @TempDir
@@ -20,8 +21,19 @@ class PolledStateTest {
     private Optional<String> damage = Optional.empty();
 
     private EnrollmentState read() {
-        return new EnrollmentState("alpha", "node/1", List.of(), List.of(), "1", Instant.EPOCH, Instant.EPOCH, Instant.EPOCH,
-                Optional.empty(), Optional.empty(), NodeCredentials.fromDirectory(dir), damage);
+        return new EnrollmentState(
+                "alpha",
+                "node/1",
+                List.of(),
+                List.of(),
+                "1",
+                Instant.EPOCH,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                Optional.empty(),
+                Optional.empty(),
+                NodeCredentials.fromDirectory(dir),
+                damage);
     }
 
     @ParameterizedTest

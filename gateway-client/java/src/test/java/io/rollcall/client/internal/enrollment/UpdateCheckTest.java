@@ -1,26 +1,24 @@
 package io.rollcall.client.internal.enrollment;
 
-import io.grpc.ClientInterceptor;
-import io.rollcall.testing.TestPorts;
-import io.grpc.ClientCall;
-import java.io.IOException;
-import java.net.InetAddress;
-import io.rollcall.client.GatewayException;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.rollcall.client.GatewayClient;
-import java.util.concurrent.TimeUnit;
-import java.net.ServerSocket;
-import io.grpc.MethodDescriptor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
 import io.rollcall.client.ManualScheduler;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.testing.TestPorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,9 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UpdateCheckTest {
@@ -132,7 +132,8 @@ class UpdateCheckTest {
     void aTimeout_isReportedOnlyIfAPortIsOpen(boolean isOpen, String code) throws IOException {
         ClientInterceptor timeout = new ClientInterceptor() {
             @Override
-            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
                 return next.newCall(method, options.withDeadlineAfter(0, TimeUnit.SECONDS));
             }
         };
@@ -143,7 +144,8 @@ class UpdateCheckTest {
                         .intercept(timeout)
                         .build()) {
             assertThatThrownBy(() -> UpdateCheck.report(client, state().orElseThrow()))
-                    .isInstanceOfSatisfying(GatewayException.class, e -> assertThat(e.code()).isEqualTo(code));
+                    .isInstanceOfSatisfying(
+                            GatewayException.class, e -> assertThat(e.code()).isEqualTo(code));
         }
     }
 

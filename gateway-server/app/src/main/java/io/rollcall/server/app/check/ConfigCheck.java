@@ -1,12 +1,12 @@
 package io.rollcall.server.app.check;
 
-import io.rollcall.server.access.limits.GatewayBudget;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.access.expiry.ExpiringFile;
 import io.rollcall.server.access.expiry.FileExpiry;
 import io.rollcall.server.access.https.ConsoleTls;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.transport.ServerTls;
 import io.rollcall.server.access.transport.TlsLibrary;
 import io.rollcall.server.access.trust.ClientTrustManager;
@@ -129,7 +129,8 @@ public final class ConfigCheck {
 
     /** Returns the problems of each configured namespace, and raises the alarms that a start would raise for it. */
     private SortedMap<NamespaceName, List<String>> checkNamespaces(TrustPolicies policies) {
-        TrustPolicyLoader loader = new TrustPolicyLoader(policies, new GatewayBudget(0, 0), clock, alarms, new NoAudit(), idle, idle);
+        TrustPolicyLoader loader =
+                new TrustPolicyLoader(policies, new GatewayBudget(0, 0), clock, alarms, new NoAudit(), idle, idle);
         // The store, which this check does not read, may hold further namespaces.
         boolean mayHaveManaged = Cluster.hasPeerPort(config)
                 || config.get(Setting.MASTER_KEY_FILE).isPresent();

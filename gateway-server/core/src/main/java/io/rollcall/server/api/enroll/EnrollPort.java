@@ -15,6 +15,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
@@ -28,6 +31,8 @@ public final class EnrollPort implements AutoCloseable {
     private final String host;
     private final int configuredPort;
     private final Optional<Listening> listening;
+
+    private volatile boolean isServing;
 
     private record Listening(Javalin server, SslContextFactory.Server tls) {}
 
@@ -49,6 +54,7 @@ public final class EnrollPort implements AutoCloseable {
                             request -> Requester.ANONYMOUS,
                             ClientLimits.defaults(),
                             Ticker.systemTicker());
+            javalin.jetty.modifyServer(jetty -> jetty.addEventListener(new ClosedUntilServing()));
             Enrollment.Issuing issuing = enrollment.issuing().orElseThrow();
             new EnrollmentRoutes(issuing.enroller(), issuing.endpoint()).register(javalin.routes);
         });
@@ -61,6 +67,30 @@ public final class EnrollPort implements AutoCloseable {
             listening.ifPresent(open -> open.server().start());
         } catch (RuntimeException e) {
             throw HttpsServer.cannotListen("the enrollment port", host, configuredPort, "--enroll-port", e);
+        }
+    }
+
+    /**
+     * Begins to serve the connections, which are closed until then. Call this once the node port is open, because nodes
+     * that find only this port assume that the node port has moved, and all renew their credentials.
+     */
+    public void serve() {
+        isServing = true;
+    }
+
+    private final class ClosedUntilServing implements LifeCycle.Listener, Connection.Listener {
+        @Override
+        public void lifeCycleStarting(LifeCycle component) {
+            if (component instanceof Server jetty) {
+                jetty.addBeanToAllConnectors(this);
+            }
+        }
+
+        @Override
+        public void onOpened(Connection connection) {
+            if (!isServing) {
+                connection.getEndPoint().close();
+            }
         }
     }
 

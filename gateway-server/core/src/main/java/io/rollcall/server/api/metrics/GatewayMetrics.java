@@ -23,7 +23,6 @@ import io.rollcall.server.access.limits.SharedCapacity;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.transport.DirectMemory;
 import io.rollcall.server.access.transport.SocketTracker;
-import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;

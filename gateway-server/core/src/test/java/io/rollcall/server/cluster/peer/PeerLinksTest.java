@@ -1,25 +1,25 @@
 package io.rollcall.server.cluster.peer;
 
-import io.rollcall.server.cluster.forward.ForwardedHeartbeatService;
-import io.grpc.netty.NettyServerBuilder;
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import io.grpc.Server;
 
+import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.net.HostPort;
 import io.rollcall.peer.HeartbeatOutcomes;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.cluster.forward.ForwardedHeartbeatService;
 import io.rollcall.server.testing.TestTicker;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -81,7 +81,8 @@ class PeerLinksTest implements PeerLinks.Peers {
                 .addService(new ForwardedHeartbeatService(null, null, null, hasBacklog::get, Runnable::run))
                 .build()
                 .start();
-        NettyChannelBuilder channel = NettyChannelBuilder.forAddress("127.0.0.1", peer.getPort()).usePlaintext();
+        NettyChannelBuilder channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", peer.getPort()).usePlaintext();
         try (PeerLinks peers = new PeerLinks(this, to -> channel.build(), new TestTicker())) {
             for (boolean expected : List.of(true, false)) {
                 hasBacklog.set(expected);

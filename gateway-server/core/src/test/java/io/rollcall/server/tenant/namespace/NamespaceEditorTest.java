@@ -1,6 +1,5 @@
 package io.rollcall.server.tenant.namespace;
 
-import io.rollcall.devcerts.testing.TestCrls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
