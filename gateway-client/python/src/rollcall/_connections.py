@@ -342,7 +342,7 @@ class Connections:
             connection.retire()
 
     def discard_unanswered(self) -> None:
-        """Closes the connections that have timed out and never responded. gRPC would keep repeating their handshakes."""
+        """Closes the connections that have timed out and never responded. gRPC would keep connecting them."""
         with self._lock:
             left = [each for each in self._open.values() if each.missed_deadlines and not each.has_responded]
             for connection in left:

@@ -17,13 +17,13 @@ final class ClusterMetrics {
     private ClusterMetrics() {}
 
     static void register(MeterRegistry meters, ClusterStatistics cluster, Freshness freshness) {
-        Gauge.builder("rollcall.cluster.slots.owned", cluster.slots()::ownedCount)
+        Gauge.builder("rollcall.cluster.slots.owned", cluster::ownedSlots)
                 .description("Number of slots (groups of namespaces) that this gateway owns. The sum over all gateways"
                         + " is normally 64. The value is 0 once the gateway has been cut off from etcd for"
                         + " cluster-lease-ttl plus cluster-grace.")
                 .register(meters);
         for (Takeovers.Cause cause : Takeovers.Cause.values()) {
-            FunctionCounter.builder("rollcall.cluster.slot.takeovers", cluster.takeovers(), it -> it.count(cause))
+            FunctionCounter.builder("rollcall.cluster.slot.takeovers", cluster, it -> it.takeovers(cause))
                     .description("Total number of slots taken over, by cause: handover or failover. In a failover, the"
                             + " previous owner lost its etcd lease.")
                     .tag("cause", label(cause))
@@ -38,7 +38,7 @@ final class ClusterMetrics {
                         + " gateway refuses to serve while this is 1.")
                 .register(meters);
         Map<String, Timer> etcdTimers = new ConcurrentHashMap<>();
-        cluster.etcd().timeRequests(method -> {
+        cluster.timeEtcdRequests(method -> {
             Timer timer = etcdTimers.computeIfAbsent(method, unused -> etcdTimer(meters, method));
             Timer.Sample sample = Timer.start(meters);
             return () -> sample.stop(timer);

@@ -68,8 +68,9 @@ class ConfigReaderTest {
                         setting -> setting.valueLabel().equals("DURATION") && !setting.equals(Setting.AUDIT_RETENTION))
                 .isNotEmpty()
                 .allSatisfy(setting -> {
-                    assertThat(ConfigReader.read(file, Map.of(setting.name(), "60")))
-                            .isEqualTo(read(MINIMAL + setting + ": 1m"));
+                    String seconds = setting.equals(Setting.HANDSHAKE_TIMEOUT) ? "6" : "60";
+                    assertThat(ConfigReader.read(file, Map.of(setting.name(), seconds)))
+                            .isEqualTo(read(MINIMAL + setting + ": " + seconds + "s"));
                     assertThatThrownBy(() -> read(MINIMAL + setting + ": 60"))
                             .hasMessageContaining("expected a duration such as");
                 });
