@@ -63,7 +63,7 @@ public final class Fleet {
             return acknowledgedAt > time && !isWatchDown;
         }
 
-        @Override
+        // This has no @Override, because the listener of a baseline may lack the method.
         public void viewChanged(ClusterView view) {}
 
         @Override

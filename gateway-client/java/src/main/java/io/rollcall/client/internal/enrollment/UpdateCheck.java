@@ -4,11 +4,13 @@ import io.grpc.Status;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.ConnectionFault;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -82,9 +84,11 @@ public final class UpdateCheck {
             return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request)
                     .getRenewalAddressesList();
         } catch (GatewayException e) {
-            // A timeout must mean that a gateway is slow, and not that its former addresses drop packets.
-            if (Failures.hasCode(e, Status.Code.DEADLINE_EXCEEDED) && !calls.isAnyPortOpen()) {
-                throw Failures.from(Status.UNAVAILABLE.withCause(e));
+            // A timeout may come from former addresses that drop packets, and a closed port may have just opened.
+            if (Failures.hasCode(e, Status.Code.DEADLINE_EXCEEDED)
+                    || ConnectionFault.causes(e).stream().anyMatch(ConnectException.class::isInstance)) {
+                throw Failures.from(
+                        (calls.isAnyPortOpen() ? Status.DEADLINE_EXCEEDED : Status.UNAVAILABLE).withCause(e));
             }
             throw e;
         }

@@ -33,7 +33,10 @@ public final class HandshakeBacklog<N, S> {
     /** Leaves two seconds for the handshake itself, which grpc-java abandons 10 s after it has connected. */
     public static final Duration MAX_DELAY = Duration.ofSeconds(8);
 
-    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+    /** Detecting a disconnect takes a system call, and most clients that leave early do so at once. */
+    private static final Duration CHECKED_AGE = SWEEP_INTERVAL.multipliedBy(2);
 
     private final Ticker ticker;
 
@@ -105,8 +108,8 @@ public final class HandshakeBacklog<N, S> {
     }
 
     /**
-     * Removes and returns the sockets that have waited for {@link #MAX_DELAY}, and those whose clients have
-     * disconnected. The caller must close them. This method may be called often, but sweeps at most twice a second.
+     * Removes and returns the sockets that have waited for {@link #MAX_DELAY}, and new ones whose clients have
+     * disconnected. The caller must close them. This method may be called often, but sweeps at most once a second.
      */
     public List<S> removeExpired(Predicate<S> isDisconnected) {
         long now = ticker.read();
@@ -119,7 +122,8 @@ public final class HandshakeBacklog<N, S> {
         for (Deque<Waiting<S>> queue : sockets.values()) {
             for (int left = queue.size(); left > 0; left--) {
                 Waiting<S> socket = queue.removeFirst();
-                if (hasWaited(socket, MAX_DELAY) || isDisconnected.test(socket.value())) {
+                if (hasWaited(socket, MAX_DELAY)
+                        || (!hasWaited(socket, CHECKED_AGE) && isDisconnected.test(socket.value()))) {
                     expired.add(socket.value());
                 } else {
                     queue.addLast(socket);
