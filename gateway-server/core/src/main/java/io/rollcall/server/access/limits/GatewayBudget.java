@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * this budget limits their sum (I4). Thread-safe.
  */
 public final class GatewayBudget implements RegistryListener {
-    /** Direct memory is scarcer than heap, so each byte of an unread reply counts as this many. */
+    /** Direct memory is scarcer than heap, so each byte of it counts as this many bytes of the budget. */
     public static final int DIRECT_FACTOR = 4;
 
     /** The heap for the program itself, the console's caches, the token caches, the audit queue and watch histories. */
