@@ -97,7 +97,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
@@ -171,12 +170,7 @@ public final class AdminConsole implements AutoCloseable {
         clock = timing.clock();
         Optional<OidcSettings> provider = OidcConfigReader.of(settings);
         SecureRandom random = new SecureRandom();
-        https = new HttpsServer(
-                settings.get(Setting.HOST),
-                settings.get(Setting.CONSOLE_PORT),
-                settings.balancersOf("console"),
-                tls,
-                HttpVersion.HTTP_2);
+        https = HttpsServer.ofConsole(settings, tls);
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
         accounts = new Accounts(
@@ -285,7 +279,7 @@ public final class AdminConsole implements AutoCloseable {
             resets.scheduleWithFixedDelay(reset::poll, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             try (this) { // A failure to close must not hide the first failure.
-                throw HttpsServer.cannotListen("the console", https.host(), https.port(), "--console-port", e);
+                throw https.cannotListen("the console", "--console-port", e);
             }
         } catch (Error e) {
             try (this) {

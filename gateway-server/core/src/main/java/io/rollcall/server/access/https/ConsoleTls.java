@@ -37,9 +37,7 @@ public final class ConsoleTls implements Reloadable {
     public ConsoleTls(GatewayConfig config, ReloadReports reports, Clock clock) throws IOException {
         this.reports = reports;
         this.clock = clock;
-        tls = HttpsConnector.tls(
-                PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)),
-                () -> forBrowsers.orElse(null));
+        tls = HttpsConnector.tls(PemIdentity.read(config), () -> forBrowsers.orElse(null));
         files = watch(config);
         files.loadInitially();
     }

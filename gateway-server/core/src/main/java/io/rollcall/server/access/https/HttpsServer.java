@@ -6,6 +6,8 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.HttpStatus;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Network;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.threads.OutOfMemory;
 import java.io.IOException;
 import java.util.List;
@@ -48,6 +50,11 @@ public record HttpsServer(
 
     private static final int NO_BODY = 0;
     private static final int CHECK_INTERVAL_SECONDS = 1;
+
+    public static HttpsServer ofConsole(GatewayConfig config, SslContextFactory.Server tls) {
+        int port = config.get(Setting.CONSOLE_PORT);
+        return new HttpsServer(config.get(Setting.HOST), port, config.balancersOf("console"), tls, HttpVersion.HTTP_2);
+    }
 
     /**
      * Configures a Javalin server to use HTTPS and enforce the client limits.
@@ -107,13 +114,13 @@ public record HttpsServer(
     }
 
     /**
-     * Returns the exception to throw when a server cannot bind its port.
+     * Returns the exception to throw when the server cannot bind its port.
      *
      * @param serverName how the error message refers to the server, such as "the console"
      * @param option the command-line option that selects the port
      * @param thrown the exception from Jetty or Javalin, which wraps the operating system's error
      */
-    public static IOException cannotListen(String serverName, String host, int port, String option, Exception thrown) {
+    public IOException cannotListen(String serverName, String option, Exception thrown) {
         Throwable cause = Throwables.getRootCause(thrown);
         return new IOException(
                 serverName + " cannot listen on " + HostPort.text(host, port) + " (" + cause.getMessage()

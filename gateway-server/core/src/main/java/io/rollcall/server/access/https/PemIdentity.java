@@ -2,6 +2,7 @@ package io.rollcall.server.access.https;
 
 import io.rollcall.pem.CertificateChain;
 import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,11 @@ public final class PemIdentity {
     static final String KEY_STORE_PASSWORD = "in-memory";
 
     private PemIdentity() {}
+
+    /** Reads {@code tls-certificate} and {@code tls-key-file}. */
+    public static KeyStore read(GatewayConfig config) throws IOException {
+        return read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE));
+    }
 
     /**
      * Reads the files into an in-memory key store.

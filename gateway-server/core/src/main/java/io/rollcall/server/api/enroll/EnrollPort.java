@@ -3,6 +3,7 @@ package io.rollcall.server.api.enroll;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.access.https.CallerIdentifier;
 import io.rollcall.server.access.https.ClientLimits;
 import io.rollcall.server.access.https.HttpsConnector;
 import io.rollcall.server.access.https.HttpsServer;
@@ -28,37 +29,30 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 public final class EnrollPort implements AutoCloseable {
     private static final int MAX_REQUEST_BYTES = 16 * 1024;
 
-    private final String host;
-    private final int configuredPort;
     private final Optional<Listening> listening;
 
     private volatile boolean isServing;
 
-    private record Listening(Javalin server, SslContextFactory.Server tls) {}
+    private record Listening(Javalin server, HttpsServer https) {}
 
     /** @throws IOException if the server certificate cannot be used */
     public EnrollPort(GatewayConfig config, Enrollment enrollment) throws IOException {
-        host = config.get(Setting.HOST);
-        configuredPort = config.get(Setting.ENROLL_PORT);
         if (enrollment.issuing().isEmpty()) {
             listening = Optional.empty();
             return;
         }
-        SslContextFactory.Server tls = HttpsConnector.tls(
-                PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)));
+        SslContextFactory.Server tls = HttpsConnector.tls(PemIdentity.read(config));
+        String host = config.get(Setting.HOST);
+        int port = config.get(Setting.ENROLL_PORT);
+        HttpsServer https = new HttpsServer(host, port, config.balancersOf("enroll"), tls, HttpVersion.HTTP_1_1);
+        CallerIdentifier callers = request -> Requester.ANONYMOUS;
         Javalin server = Javalin.create(javalin -> {
-            new HttpsServer(host, configuredPort, config.balancersOf("enroll"), tls, HttpVersion.HTTP_1_1)
-                    .configure(
-                            javalin,
-                            MAX_REQUEST_BYTES,
-                            request -> Requester.ANONYMOUS,
-                            ClientLimits.defaults(),
-                            Ticker.systemTicker());
+            https.configure(javalin, MAX_REQUEST_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());
             javalin.jetty.modifyServer(jetty -> jetty.addEventListener(new ClosedUntilServing()));
             Enrollment.Issuing issuing = enrollment.issuing().orElseThrow();
             new EnrollmentRoutes(issuing.enroller(), issuing.endpoint()).register(javalin.routes);
         });
-        listening = Optional.of(new Listening(server, tls));
+        listening = Optional.of(new Listening(server, https));
     }
 
     /** @throws IOException if the address cannot be bound */
@@ -66,7 +60,7 @@ public final class EnrollPort implements AutoCloseable {
         try {
             listening.ifPresent(open -> open.server().start());
         } catch (RuntimeException e) {
-            throw HttpsServer.cannotListen("the enrollment port", host, configuredPort, "--enroll-port", e);
+            throw listening.orElseThrow().https().cannotListen("the enrollment port", "--enroll-port", e);
         }
     }
 
@@ -101,13 +95,13 @@ public final class EnrollPort implements AutoCloseable {
 
     /** Returns the address as {@code host:port}, or empty if the port is not open. */
     public Optional<String> address() {
-        return listening.map(open -> HostPort.text(host, port()));
+        return listening.map(open -> HostPort.text(open.https().host(), port()));
     }
 
     /** Replaces the server certificate for new connections. */
     public void reloadCertificate(Path certificate, Path key) throws IOException {
         if (listening.isPresent()) {
-            HttpsConnector.reload(listening.get().tls(), PemIdentity.read(certificate, key));
+            HttpsConnector.reload(listening.get().https().tls(), PemIdentity.read(certificate, key));
         }
     }
 

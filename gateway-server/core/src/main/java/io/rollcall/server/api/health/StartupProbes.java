@@ -7,12 +7,9 @@ import io.rollcall.server.access.https.HttpsServer;
 import io.rollcall.server.access.https.PemIdentity;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.Setting;
 import java.io.IOException;
-import java.security.KeyStore;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -29,17 +26,14 @@ final class StartupProbes implements AutoCloseable {
 
     /** @throws IOException if the certificate is unusable, or the port cannot be bound */
     StartupProbes(GatewayConfig config) throws IOException {
-        String host = config.get(Setting.HOST);
-        int port = config.get(Setting.CONSOLE_PORT);
-        KeyStore identity = PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE));
-        server = new HttpsServer(
-                        host, port, config.balancersOf("console"), HttpsConnector.tls(identity), HttpVersion.HTTP_2)
-                .create(new ProbeHandler(), request -> Requester.PROBE, ClientLimits.defaults(), Ticker.systemTicker());
+        HttpsServer https = HttpsServer.ofConsole(config, HttpsConnector.tls(PemIdentity.read(config)));
+        server = https.create(
+                new ProbeHandler(), request -> Requester.PROBE, ClientLimits.defaults(), Ticker.systemTicker());
         try {
             server.start();
         } catch (Exception e) {
             try (this) { // A failure to close must not hide the first failure.
-                throw HttpsServer.cannotListen("the console", host, port, "--console-port", e);
+                throw https.cannotListen("the console", "--console-port", e);
             }
         }
     }
