@@ -22,8 +22,7 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Buffers requests and responses so that no thread blocks on a slow client. A request is dispatched only after its
- * whole body has arrived, and the response is sent asynchronously after the handler has returned. If the wrapped
- * handler is itself non-blocking, only the request is buffered.
+ * whole body has arrived, and the response is sent asynchronously after the handler has returned.
  *
  * <pre>
  *  1. The headers arrive. {@link RequestLimiter} refuses the request if its caller has too many open requests.
@@ -43,26 +42,20 @@ final class BufferingHandler extends Handler.Wrapper {
     private final RequestLimiter requests;
     private final ConnectionLimiter connections;
     private final int maxBodyBytes;
-    private final boolean isBlocking;
     private final Ticker ticker;
     private final RefusalLog refusals;
 
-    /**
-     * @param maxBodyBytes the maximum size of a request body in bytes; larger requests are refused with 413
-     * @param isBlocking whether the wrapped handler blocks until its response is written
-     */
+    /** @param maxBodyBytes the maximum size of a request body in bytes; larger requests are refused with 413 */
     BufferingHandler(
             CallerIdentifier callers,
             RequestLimiter requests,
             ConnectionLimiter connections,
             int maxBodyBytes,
-            boolean isBlocking,
             Ticker ticker) {
         this.callers = callers;
         this.requests = requests;
         this.connections = connections;
         this.maxBodyBytes = maxBodyBytes;
-        this.isBlocking = isBlocking;
         this.ticker = ticker;
         this.refusals = new RefusalLog(ticker);
     }
@@ -190,9 +183,6 @@ final class BufferingHandler extends Handler.Wrapper {
         }
 
         private boolean callHandler(Request request) throws Exception {
-            if (!isBlocking) {
-                return BufferingHandler.super.handle(request, exchange.response(), exchange.callback());
-            }
             BufferedResponse buffered = new BufferedResponse(exchange.request(), exchange.response());
             Callback onHandled = Callback.from(() -> exchange.send(buffered, requests), exchange.callback()::failed);
             return BufferingHandler.super.handle(request, buffered, onHandled);

@@ -13,8 +13,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpVersion;
-import org.eclipse.jetty.server.Handler;
-import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -24,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures Jetty to serve HTTPS, either for Javalin's routes or for a single non-blocking handler. Requests for
- * Javalin pass through these stages:
+ * Configures Jetty to serve HTTPS for Javalin's routes. Requests pass through these stages:
  *
  * <pre>
  *  connector (TLS, HTTP/2) ──► request and response buffering ──► Javalin
@@ -45,10 +42,6 @@ public record HttpsServer(
     private static final int MAX_THREADS = RequestLimiter.MAX_THREADS + 32;
 
     private static final int MIN_THREADS = 4;
-    /** The thread pool size for a server whose handler never blocks. */
-    private static final int MAX_NON_BLOCKING_THREADS = 16;
-
-    private static final int NO_BODY = 0;
     private static final int CHECK_INTERVAL_SECONDS = 1;
 
     public static HttpsServer ofConsole(GatewayConfig config, SslContextFactory.Server tls) {
@@ -76,41 +69,17 @@ public record HttpsServer(
         config.jetty.threadPool = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
         config.jetty.modifyServer(server -> {
             RequestLimiter requests = new RequestLimiter(server.getThreadPool());
-            prepare(
-                    server,
-                    new BufferingHandler(callers, requests, connections, maxBodyBytes, true, ticker),
-                    connections);
+            server.setHandler(new BufferingHandler(callers, requests, connections, maxBodyBytes, ticker));
+            server.setErrorHandler(new PlainTextErrorHandler());
+            server.addEventListener(new LifeCycle.Listener() {
+                @Override
+                public void lifeCycleStarted(LifeCycle started) {
+                    scheduleTimeoutCheck(server, connections);
+                }
+            });
         });
         config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new PlainTextErrorHandler()));
         config.jetty.addConnector((server, http) -> HttpsConnector.create(server, http, this, connections));
-    }
-
-    /**
-     * Creates, but does not start, a server that passes all requests to one non-blocking handler. Requests must not
-     * have a body.
-     */
-    public Server create(Handler handler, CallerIdentifier callers, ClientLimits limits, Ticker ticker) {
-        ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
-        Server server = new Server(new QueuedThreadPool(MAX_NON_BLOCKING_THREADS, MIN_THREADS));
-        RequestLimiter requests = new RequestLimiter(server.getThreadPool());
-        BufferingHandler bufferingHandler =
-                new BufferingHandler(callers, requests, connections, NO_BODY, false, ticker);
-        bufferingHandler.setHandler(handler);
-
-        prepare(server, bufferingHandler, connections);
-        server.addConnector(HttpsConnector.create(server, new HttpConfiguration(), this, connections));
-        return server;
-    }
-
-    private static void prepare(Server server, Handler outermost, ConnectionLimiter connections) {
-        server.setHandler(outermost);
-        server.setErrorHandler(new PlainTextErrorHandler());
-        server.addEventListener(new LifeCycle.Listener() {
-            @Override
-            public void lifeCycleStarted(LifeCycle started) {
-                scheduleTimeoutCheck(server, connections);
-            }
-        });
     }
 
     /**

@@ -55,7 +55,7 @@ public record HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady, Bool
         routes.head(path, handler);
     }
 
-    private static void respond(Context ctx, boolean isHealthy, String failureText) {
+    static void respond(Context ctx, boolean isHealthy, String failureText) {
         ctx.status(isHealthy ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE)
                 .contentType("text/plain; charset=utf-8")
                 .result((isHealthy ? "ok" : failureText) + "\n");
