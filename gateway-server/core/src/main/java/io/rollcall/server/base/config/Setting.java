@@ -81,18 +81,10 @@ public final class Setting<T> {
             (text, directory) -> host(text, Host::canonical),
             "Host name or IP address on which all ports listen.",
             "HOST");
-    public static final Setting<Integer> PORT = number(
-            "port",
-            "8090",
-            0,
-            65535,
-            "Port for gRPC requests from nodes, operators and readers. Use 0 to pick a free port.");
-    public static final Setting<Integer> CONSOLE_PORT = number(
-            "console-port",
-            "8443",
-            0,
-            65535,
-            "HTTPS port for the web console, its API, metrics and health probes. Use 0 to pick a free port.");
+    public static final Setting<Integer> PORT =
+            port("port", 8090, "Port for gRPC requests from nodes, operators and readers.");
+    public static final Setting<Integer> CONSOLE_PORT =
+            port("console-port", 8443, "HTTPS port for the web console, its API, metrics and health probes.");
     public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = listOf(
             "proxy-protocol-from",
             "",
@@ -178,13 +170,10 @@ public final class Setting<T> {
             "File with the key that encrypts the CAs of managed namespaces. All gateways need the same key."
                     + " Enrollment is disabled if not set.");
 
-    public static final Setting<Integer> ENROLL_PORT = number(
+    public static final Setting<Integer> ENROLL_PORT = port(
             "enroll-port",
-            Integer.toString(JoinToken.DEFAULT_PORT),
-            0,
-            65535,
-            "HTTPS port on which nodes enroll and renew their credentials. Open only if master-key-file is set. Use 0 to"
-                    + " pick a free port.");
+            JoinToken.DEFAULT_PORT,
+            "HTTPS port on which nodes enroll and renew their credentials. Open only if master-key-file is set.");
     public static final Setting<List<PublicAddress>> PUBLIC_ADDRESSES = listOf(
                     "public-addresses",
                     "",
@@ -247,24 +236,19 @@ public final class Setting<T> {
 
     // Namespace quotas
 
-    public static final Setting<Integer> QUOTA_NODES = number(
-                    "quota-nodes", "10000", 1, 10_000_000, "Maximum number of live nodes per namespace.")
-            .reloadable();
-    public static final Setting<Integer> QUOTA_CONNECTIONS = number(
-                    "quota-connections",
-                    "10000",
-                    1,
-                    1_000_000,
-                    "Maximum number of open connections per namespace on each gateway. The limits on watches, calls and"
-                            + " their memory are proportional to this value, but never lower than for 1000 connections.")
-            .reloadable();
-    public static final Setting<Integer> QUOTA_NODE_IDS = number(
-                    "quota-node-ids",
-                    "100000",
-                    1,
-                    100_000_000,
-                    "Maximum number of distinct node ids that a namespace may ever use.")
-            .reloadable();
+    public static final Setting<Integer> QUOTA_NODES =
+            quota("quota-nodes", "10000", 10_000_000, "Maximum number of live nodes per namespace.");
+    public static final Setting<Integer> QUOTA_CONNECTIONS = quota(
+            "quota-connections",
+            "10000",
+            1_000_000,
+            "Maximum number of open connections per namespace on each gateway. The limits on watches, calls and"
+                    + " their memory are proportional to this value, but never lower than for 1000 connections.");
+    public static final Setting<Integer> QUOTA_NODE_IDS = quota(
+            "quota-node-ids",
+            "100000",
+            100_000_000,
+            "Maximum number of distinct node ids that a namespace may ever use.");
     public static final Setting<Long> QUOTA_METADATA = size(
                     "quota-metadata",
                     "16MiB",
@@ -272,23 +256,18 @@ public final class Setting<T> {
                     "4GiB",
                     "Maximum total size of node metadata, capabilities and addresses per namespace.")
             .reloadable();
-    public static final Setting<Integer> QUOTA_WRITE_RATE = number(
-                    "quota-write-rate", "200", 1, 10_000_000, "Maximum writes per second per namespace.")
-            .reloadable();
-    public static final Setting<Integer> QUOTA_READ_RATE = number(
-                    "quota-read-rate",
-                    "500",
-                    1,
-                    10_000_000,
-                    "Maximum reads per second per namespace on each gateway. Heartbeats are not counted.")
-            .reloadable();
-    public static final Setting<Integer> QUOTA_NODE_WRITE_RATE = number(
-                    "quota-node-write-rate",
-                    "1",
-                    1,
-                    10_000_000,
-                    "Maximum writes per second from one node, with bursts of up to 60 seconds' worth.")
-            .reloadable();
+    public static final Setting<Integer> QUOTA_WRITE_RATE =
+            quota("quota-write-rate", "200", 10_000_000, "Maximum writes per second per namespace.");
+    public static final Setting<Integer> QUOTA_READ_RATE = quota(
+            "quota-read-rate",
+            "500",
+            10_000_000,
+            "Maximum reads per second per namespace on each gateway. Heartbeats are not counted.");
+    public static final Setting<Integer> QUOTA_NODE_WRITE_RATE = quota(
+            "quota-node-write-rate",
+            "1",
+            10_000_000,
+            "Maximum writes per second from one node, with bursts of up to 60 seconds' worth.");
 
     // Connection limits
 
@@ -473,13 +452,10 @@ public final class Setting<T> {
                             + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.")
             .clusterWide();
 
-    public static final Setting<Integer> PEER_PORT = number(
+    public static final Setting<Integer> PEER_PORT = port(
             "peer-port",
-            "8092",
-            0,
-            65535,
-            "Port to which other gateways forward writes and heartbeats. Open only if store is etcd. Use 0 to pick a"
-                    + " free port.");
+            8092,
+            "Port to which other gateways forward writes and heartbeats. Open only if store is etcd.");
     /** If the value is empty, the gateway derives the host from {@link #HOST}. */
     public static final Setting<Optional<String>> ADVERTISE_HOST = optional(
             "advertise-host",
@@ -591,6 +567,14 @@ public final class Setting<T> {
     private static Setting<Integer> number(String name, String defaultValue, int min, int max, String help) {
         return new Setting<>(name, defaultValue, (text, directory) -> number(text, min, max), help, "N")
                 .withRange(min, max);
+    }
+
+    private static Setting<Integer> port(String name, int defaultPort, String help) {
+        return number(name, Integer.toString(defaultPort), 0, 65535, help + " Use 0 to pick a free port.");
+    }
+
+    private static Setting<Integer> quota(String name, String defaultValue, int max, String help) {
+        return number(name, defaultValue, 1, max, help).reloadable();
     }
 
     private static Setting<Duration> duration(String name, String defaultValue, String min, String max, String help) {
