@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -60,9 +59,7 @@ public final class ChangeBroadcaster implements AutoCloseable {
         this.timings = timings;
         this.lastAgeRefresh = ticker.read();
         this.lastPing = lastAgeRefresh;
-        long intervalNanos = timings.tickInterval().toNanos();
-        this.tickTask =
-                scheduler.scheduleWithFixedDelay(this::tickOnce, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+        this.tickTask = scheduler.repeat(this::tickOnce, timings.tickInterval());
     }
 
     /** Marks a namespace as changed. Never blocks. */

@@ -11,7 +11,6 @@ import io.rollcall.server.base.threads.ThreadHeartbeat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,8 +63,7 @@ public final class Reloader implements AutoCloseable {
 
     /** Starts to check the files every second. */
     public Reloader start() {
-        long period = CHECK_INTERVAL.toMillis();
-        thread.scheduleWithFixedDelay(this::check, period, period, TimeUnit.MILLISECONDS);
+        thread.repeat(this::check, CHECK_INTERVAL);
         return this;
     }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The threads that several features share. Other threads, such as event loops and the audit log's writer thread, are
@@ -46,8 +45,7 @@ public final class SharedExecutors implements AutoCloseable {
 
     /** Schedules a periodic task on the {@link #timers} thread. The first run is after one interval. */
     public void repeat(Runnable task, Duration interval) {
-        long millis = interval.toMillis();
-        timers.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+        timers.repeat(task, interval);
     }
 
     /** Returns a factory of daemon threads that all have the given name. */

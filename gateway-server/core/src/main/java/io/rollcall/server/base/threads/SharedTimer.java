@@ -1,5 +1,6 @@
 package io.rollcall.server.base.threads;
 
+import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,11 @@ public final class SharedTimer extends ScheduledThreadPoolExecutor {
     /** Returns the watchdog heartbeat of the thread, which is updated only when a task runs. */
     public ThreadHeartbeat heartbeat() {
         return heartbeat;
+    }
+
+    /** Schedules a periodic task. The first run is after one interval. */
+    public ScheduledFuture<?> repeat(Runnable task, Duration interval) {
+        return scheduleWithFixedDelay(task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -27,7 +27,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -142,11 +141,7 @@ public final class Audit implements AutoCloseable {
     }
 
     private static void repeat(SharedTimer timer, Duration period, Runnable task) {
-        timer.scheduleWithFixedDelay(
-                () -> ThreadHeartbeat.whileWaitingFor(DISK, task),
-                period.toMillis(),
-                period.toMillis(),
-                TimeUnit.MILLISECONDS);
+        timer.repeat(() -> ThreadHeartbeat.whileWaitingFor(DISK, task), period);
     }
 
     private interface Maintenance {
