@@ -7,6 +7,7 @@ import io.rollcall.server.base.system.OpenFiles;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.text.Durations;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,12 +74,9 @@ public final class ConfigReader {
 
     /** Points the settings of the certificates that the gateway issues to the files in the data directory. */
     private void useIssuedCertificates() {
-        checkIfParsed(Setting.TLS_CA_KEY_FILE, Setting.TLS_CA, (key, ca) -> {
-            if (key.isPresent() && ca.isEmpty()) {
-                problems.add(
-                        "tls-ca: missing (tls-ca-key-file is set, so name the file with that key's CA certificate)");
-            }
-        });
+        if (isPresent(Setting.TLS_CA_KEY_FILE) && isEmpty(Setting.TLS_CA)) {
+            problems.add("tls-ca: missing (tls-ca-key-file is set, so name the file with that key's CA certificate)");
+        }
         if (!(values.get(Setting.DATA_DIR) instanceof Path dataDir)) {
             return;
         }
@@ -157,7 +155,7 @@ public final class ConfigReader {
         if (isOnEtcd()) {
             ports.add(Setting.PEER_PORT);
         }
-        if (hasMasterKey()) {
+        if (isPresent(Setting.MASTER_KEY_FILE)) {
             ports.add(Setting.ENROLL_PORT);
         }
         for (Setting<?> setting : ports) {
@@ -171,36 +169,33 @@ public final class ConfigReader {
     }
 
     private void checkEnrollment() {
-        checkIfParsed(Setting.MASTER_KEY_FILE, Setting.PUBLIC_ADDRESSES, (key, addresses) -> {
-            if (key.isPresent() && addresses.isEmpty()) {
-                problems.add("public-addresses: missing (master-key-file is set, so list the host names at which nodes"
-                        + " reach the gateways)");
-            }
-        });
-        checkIfParsed(Setting.MASTER_KEY_FILE, Setting.TLS_CA, (key, ca) -> {
-            if (key.isPresent() && ca.isEmpty()) {
-                problems.add("tls-ca: missing (master-key-file is set, and nodes that enroll need the gateway's CA)");
-            }
-        });
+        if (isPresent(Setting.MASTER_KEY_FILE) && isEmpty(Setting.PUBLIC_ADDRESSES)) {
+            problems.add("public-addresses: missing (master-key-file is set, so list the host names at which nodes"
+                    + " reach the gateways)");
+        }
+        if (isPresent(Setting.MASTER_KEY_FILE) && isEmpty(Setting.TLS_CA)) {
+            problems.add("tls-ca: missing (master-key-file is set, and nodes that enroll need the gateway's CA)");
+        }
     }
 
-    private boolean hasMasterKey() {
-        return values.get(Setting.MASTER_KEY_FILE) instanceof Optional<?> file && file.isPresent();
+    /** Returns whether an optional setting was parsed successfully and has a value. */
+    private boolean isPresent(Setting<?> setting) {
+        return values.get(setting) instanceof Optional<?> value && value.isPresent();
+    }
+
+    /** Returns whether a setting was parsed successfully and has no value. */
+    private boolean isEmpty(Setting<?> setting) {
+        return values.containsKey(setting) && !isSet(setting);
     }
 
     private void checkEtcd() {
-        checkIfParsed(Setting.STORE, Setting.ETCD_ENDPOINTS, (store, endpoints) -> {
-            if (store.equals("etcd") && endpoints.isEmpty()) {
-                problems.add("etcd-endpoints: missing (store is etcd, so list the etcd members as host:port)");
-            }
-        });
+        if (isOnEtcd() && isEmpty(Setting.ETCD_ENDPOINTS)) {
+            problems.add("etcd-endpoints: missing (store is etcd, so list the etcd members as host:port)");
+        }
         checkPair(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY_FILE);
-        checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_CA, (certificate, ca) -> {
-            if (certificate.isPresent() && ca.isEmpty() && isOnEtcd()) {
-                problems.add(
-                        "etcd-certificate: has no effect without etcd-ca, which enables TLS (set both or neither)");
-            }
-        });
+        if (isOnEtcd() && isPresent(Setting.ETCD_CERTIFICATE) && isEmpty(Setting.ETCD_CA)) {
+            problems.add("etcd-certificate: has no effect without etcd-ca, which enables TLS (set both or neither)");
+        }
         checkIfParsed(Setting.ETCD_ENDPOINTS, Setting.ETCD_CA, (endpoints, ca) -> {
             for (EtcdEndpoint endpoint : endpoints) {
                 if (endpoint.scheme().equals("https://") && ca.isEmpty()) {
@@ -217,11 +212,10 @@ public final class ConfigReader {
                 problems.add("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)");
             }
         });
-        checkIfParsed(Setting.CLUSTER_LEASE_TTL, Setting.CLUSTER_LEASE_TTL, (lease, same) -> {
-            if (!lease.equals(lease.truncatedTo(ChronoUnit.SECONDS))) {
-                problems.add("cluster-lease-ttl: " + Durations.format(lease) + " (expected: whole seconds)");
-            }
-        });
+        if (values.get(Setting.CLUSTER_LEASE_TTL) instanceof Duration lease
+                && !lease.equals(lease.truncatedTo(ChronoUnit.SECONDS))) {
+            problems.add("cluster-lease-ttl: " + Durations.format(lease) + " (expected: whole seconds)");
+        }
     }
 
     private void checkPeers() {
@@ -273,7 +267,7 @@ public final class ConfigReader {
             return found;
         }
         // A gateway with a master key may have only managed namespaces.
-        if (!tree.isObject() && !(tree.isMissingNode() && hasMasterKey())) {
+        if (!tree.isObject() && !(tree.isMissingNode() && isPresent(Setting.MASTER_KEY_FILE))) {
             problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
                     + " issuer; use {} for no namespaces)");
         }
