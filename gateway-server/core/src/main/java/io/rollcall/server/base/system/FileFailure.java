@@ -7,6 +7,11 @@ import java.nio.file.FileSystemException;
 public final class FileFailure {
     private FileFailure() {}
 
+    /** Returns the error message for a file that the gateway cannot read. */
+    public static String unreadable(IOException e) {
+        return describe("cannot be read", e, "check that the file exists and that the gateway's user can read it");
+    }
+
     /**
      * Returns an error message that states what failed, why it failed and how to fix it.
      *

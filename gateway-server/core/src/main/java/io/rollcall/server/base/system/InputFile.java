@@ -36,9 +36,7 @@ public final class InputFile {
         try {
             content = content == null ? source.read() : content;
         } catch (IOException e) {
-            String remedy = "check that the file exists and that the gateway's user can read it";
-            throw new IllegalArgumentException(
-                    purpose + ": " + name + " " + FileFailure.describe("cannot be read", e, remedy), e);
+            throw new IllegalArgumentException(purpose + ": " + name + " " + FileFailure.unreadable(e), e);
         }
         if (content.length > maxBytes) {
             throw new IllegalArgumentException(purpose + ": " + name + " has " + content.length

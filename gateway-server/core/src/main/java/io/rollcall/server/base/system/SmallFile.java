@@ -36,13 +36,7 @@ public final class SmallFile {
         try {
             return new String(bytes(file), StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
-            throw new IOException(
-                    setting + ": " + file + " "
-                            + FileFailure.describe(
-                                    "cannot be read",
-                                    e,
-                                    "check that the file exists and that the gateway's user can read it"),
-                    e);
+            throw new IOException(setting + ": " + file + " " + FileFailure.unreadable(e), e);
         }
     }
 
