@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.accounts;
 
+import io.rollcall.server.base.system.Secrets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.oidc;
 
-import io.rollcall.server.admin.accounts.Secrets;
+import io.rollcall.server.base.system.Secrets;
 import io.rollcall.tls.ServerTrust;
 import java.net.URI;
 import java.util.List;

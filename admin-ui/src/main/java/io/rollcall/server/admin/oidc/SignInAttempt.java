@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.oidc;
 
-import io.rollcall.server.admin.accounts.Secrets;
+import io.rollcall.server.base.system.Secrets;
 import java.security.SecureRandom;
 import java.time.Instant;
 

@@ -12,10 +12,10 @@ import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.accounts.Secrets;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.system.Secrets;
 import java.util.Optional;
 import java.util.Set;
 

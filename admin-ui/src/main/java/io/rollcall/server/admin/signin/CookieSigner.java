@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.signin;
 
-import io.rollcall.server.admin.accounts.Secrets;
+import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.StoredRecords;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Cookie;
 import io.javalin.http.SameSite;
 import io.rollcall.server.admin.accounts.Account;
-import io.rollcall.server.admin.accounts.Secrets;
+import io.rollcall.server.base.system.Secrets;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.rollcall.server.admin.signin;
 
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.Accounts;
-import io.rollcall.server.admin.accounts.Secrets;
 import io.rollcall.server.admin.oidc.OidcUser;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.StoredRecords;

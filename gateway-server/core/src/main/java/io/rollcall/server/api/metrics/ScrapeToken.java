@@ -2,6 +2,7 @@ package io.rollcall.server.api.metrics;
 
 import io.rollcall.server.access.https.BearerHeader;
 import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.base.system.SmallFile;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.records.RecordStore;
@@ -12,9 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScrapeToken {
     private static final int MIN_LENGTH = 16;
-    private static final int RANDOM_BYTES = 32;
     private static final String KEY = "generated";
 
     private final Supplier<String> token;
@@ -83,18 +81,12 @@ public final class ScrapeToken {
             if (fromFile == null && stored != null) {
                 return StoredRecords.fromJson(Kind.METRICS_TOKEN, stored, String.class);
             }
-            String token = fromFile == null ? generate(random) : fromFile;
+            String token = fromFile == null ? Secrets.generate(random) : fromFile;
             Change change = new Change(Kind.METRICS_TOKEN, KEY, stored, StoredRecords.toJson(token));
             if (!change.isWrite() || store.commit(List.of(change))) {
                 return token;
             }
         }
-    }
-
-    private static String generate(SecureRandom random) {
-        byte[] secret = new byte[RANDOM_BYTES];
-        random.nextBytes(secret);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
     /**
@@ -103,10 +95,7 @@ public final class ScrapeToken {
      */
     boolean accepts(@Nullable String authorization) {
         return BearerHeader.token(authorization)
-                .filter(presented -> MessageDigest.isEqual(
-                                token.get().getBytes(StandardCharsets.UTF_8),
-                                presented.getBytes(StandardCharsets.UTF_8))
-                        || isApiToken.test(presented))
+                .filter(presented -> Secrets.isEqual(token.get(), presented) || isApiToken.test(presented))
                 .isPresent();
     }
 }

@@ -3,23 +3,20 @@ package io.rollcall.server.tenant.state;
 import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
 
 import com.google.common.collect.Lists;
-import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceBudget;
+import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +29,6 @@ public final class JoinTokens {
 
     /** How long a token is kept after it expires, so that a late node learns why it is refused. */
     private static final Duration RETENTION = Duration.ofDays(7);
-
-    private static final int SECRET_BYTES = 32;
 
     private final StoredRecords<JoinTokenRecord> records;
     private final GatewayBudget budget;
@@ -67,10 +62,8 @@ public final class JoinTokens {
 
     /** Returns the token that has this id and this secret, whether or not it can still be used. */
     public Optional<JoinTokenRecord> find(Ref namespace, JoinToken.Secret secret) {
-        HashCode presented = hash(secret.value());
-        // HashCode.equals takes the same time wherever the hashes differ.
-        return records.get(namespace.key(secret.id()))
-                .filter(token -> presented.equals(HashCode.fromString(token.secretHash())));
+        String presented = Secrets.fingerprint(secret.value());
+        return records.get(namespace.key(secret.id())).filter(token -> Secrets.isEqual(token.secretHash(), presented));
     }
 
     /** Reads a token from the store, so the result includes a change that another gateway has just made. */
@@ -84,11 +77,8 @@ public final class JoinTokens {
         if (!budget.of(namespace.name()).hasRoomForRecord()) {
             throw new ChangeRefusedException(NamespaceBudget.NO_ROOM);
         }
-        byte[] bytes = new byte[SECRET_BYTES];
-        random.nextBytes(bytes);
-        JoinToken.Secret secret = new JoinToken.Secret(
-                RandomIds.next(random), Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
-        String secretHash = hash(secret.value()).toString();
+        JoinToken.Secret secret = new JoinToken.Secret(RandomIds.next(random), Secrets.generate(random));
+        String secretHash = Secrets.fingerprint(secret.value());
         JoinTokenRecord token = new JoinTokenRecord(
                 namespace, secret.id(), secretHash, options, by.name(), clock.instant(), 0, null, null);
         records.replace(key(token), null, token, by.conditions());
@@ -149,10 +139,5 @@ public final class JoinTokens {
 
     private static String key(JoinTokenRecord token) {
         return token.namespace().key(token.id());
-    }
-
-    /** A fast hash is enough, because a secret has 256 random bits. */
-    private static HashCode hash(String secret) {
-        return Hashing.sha256().hashString(secret, StandardCharsets.UTF_8);
     }
 }

@@ -1,4 +1,4 @@
-package io.rollcall.server.admin.accounts;
+package io.rollcall.server.base.system;
 
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Generates random secrets and computes their fingerprints (SHA-256 hashes). A 256-bit secret cannot be guessed, so a
- * fast hash is enough to store it safely. User-chosen passwords need {@link PasswordHasher} instead.
+ * fast hash is enough to store it safely. User-chosen passwords need a slow hash instead.
  */
 public final class Secrets {
 
