@@ -91,7 +91,7 @@ public final class ApiPart {
 
         metrics.addBudgetMetrics(quotas.budget().memory());
         metrics.addClusterMetrics(cluster, forwarding);
-        metrics.addEnrollmentMetrics(tenants.enrollment().counts());
+        metrics.addEnrollmentMetrics(tenants.enrollment());
         metrics.addExpiryMetrics(fileExpiry, access.nodeCredentials(), base.clock());
     }
 

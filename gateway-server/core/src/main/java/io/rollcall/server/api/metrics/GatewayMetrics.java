@@ -40,14 +40,15 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditTrail;
+import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
-import io.rollcall.server.tenant.enroll.RequestCounts;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -230,16 +231,15 @@ public final class GatewayMetrics implements AutoCloseable {
     }
 
     /** Adds the metric of the enrollment port, which stays at 0 if the gateway has no master key. */
-    public void addEnrollmentMetrics(RequestCounts counts) {
-        Map<String, ToDoubleFunction<RequestCounts>> results = new LinkedHashMap<>();
-        results.put("issued", RequestCounts::issued);
-        for (EnrollmentRefusedException.Reason reason : EnrollmentRefusedException.Reason.values()) {
-            results.put(reason.code(), all -> all.refused(reason));
+    public void addEnrollmentMetrics(Enrollment enrollment) {
+        List<String> results = new ArrayList<>(List.of(Enrollment.ISSUED));
+        Arrays.stream(EnrollmentRefusedException.Reason.values()).forEach(reason -> results.add(reason.code()));
+        for (String result : results) {
+            FunctionCounter.builder("rollcall.enrollment.requests", enrollment, it -> it.requestCount(result))
+                    .description("Total number of enrollments and renewals, by result: issued, or an error code.")
+                    .tag("result", result)
+                    .register(meters);
         }
-        results.forEach((result, count) -> FunctionCounter.builder("rollcall.enrollment.requests", counts, count)
-                .description("Total number of enrollments and renewals, by result: issued, or an error code.")
-                .tag("result", result)
-                .register(meters));
     }
 
     public void addHandshakeMetrics(SocketTracker sockets) {

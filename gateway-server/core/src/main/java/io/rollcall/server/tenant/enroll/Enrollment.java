@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
+import com.google.common.util.concurrent.AtomicLongMap;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
@@ -54,6 +55,9 @@ import java.util.function.Supplier;
  * gateway with a master key issues credentials. Thread-safe.
  */
 public final class Enrollment implements Reloadable, AutoCloseable {
+    /** The result of a request that has succeeded. */
+    public static final String ISSUED = "issued";
+
 
     private static final long PRUNE_INTERVAL_SECONDS = 10;
 
@@ -65,7 +69,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final Optional<ServerChainGuard> chainGuard;
     private final Optional<Uptime> uptime;
     private final IdentityCollector collector;
-    private final RequestCounts counts = new RequestCounts();
+    private final AtomicLongMap<String> counts = AtomicLongMap.create();
 
     /** Runs the background writes, which may wait for the store. */
     private final SharedTimer writer = new SharedTimer("enrollment-records");
@@ -215,8 +219,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         return served;
     }
 
-    public RequestCounts counts() {
-        return counts;
+    /** Returns the number of requests with a result, which is {@link #ISSUED} or an error code. */
+    public long requestCount(String result) {
+        return counts.get(result);
     }
 
     /** Returns empty if the gateway has no master key. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
+import com.google.common.util.concurrent.AtomicLongMap;
 import io.rollcall.server.access.auth.LastRefusal.Stage;
 import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
  * Records enrollments and refusals in the audit log. Renewals are only counted, because the log already has the serial
  * number of each certificate that connects. Thread-safe.
  */
-record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, RequestCounts counts, Clock clock) {
+record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, AtomicLongMap<String> counts, Clock clock) {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(50, 1);
 
     /** A write to the store. */
@@ -58,11 +59,11 @@ record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, RequestCoun
 
     void issued(Attempt attempt) {
         audit.lastRefusals().passed(attempt.node(), Stage.ENROLLMENT);
-        counts.countIssued();
+        counts.incrementAndGet(Enrollment.ISSUED);
     }
 
     void refused(Attempt attempt, EnrollmentRefusedException refusal) {
-        counts.countRefused(refusal.reason());
+        counts.incrementAndGet(refusal.reason().code());
         attempt.remember(refusal, audit.lastRefusals(), clock.instant());
         String reason = refusal.reason().name();
         if (audit.limiter().tryAcquire(AuditEvent.Kind.ENROLLMENT, attempt.namespace(), reason, REFUSAL_BUDGET)) {
