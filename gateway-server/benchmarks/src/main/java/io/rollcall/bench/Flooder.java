@@ -12,7 +12,6 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,10 +40,8 @@ final class Flooder {
      * @param arguments the certificate directory, the gateway's port, and the duration in seconds
      */
     public static void main(String[] arguments) throws Exception {
-        List<ManagedChannel> channels = new ArrayList<>();
-        for (int node = 1; node <= CONNECTIONS; node++) {
-            channels.add(Channels.open(Path.of(arguments[0]), Nodes.NAMESPACE, node, Integer.parseInt(arguments[1])));
-        }
+        Nodes nodes = new Nodes(Path.of(arguments[0]), Integer.parseInt(arguments[1]), CONNECTIONS);
+        List<ManagedChannel> channels = nodes.channels();
         channels.forEach(Flooder::connect);
         System.out.println();
         Flooder flooder = new Flooder(Duration.ofSeconds(Long.parseLong(arguments[2])));
@@ -54,9 +51,7 @@ final class Flooder {
             }
         }
         Thread.sleep(Math.max(0, TimeUnit.NANOSECONDS.toMillis(flooder.endNanos - System.nanoTime())));
-        for (ManagedChannel channel : channels) {
-            channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
-        }
+        nodes.close();
         System.out.println(flooder.replies.get());
     }
 
