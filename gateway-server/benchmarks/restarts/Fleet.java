@@ -16,9 +16,9 @@ import io.rollcall.v1.HeartbeatResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
+import java.util.stream.IntStream;
 
 /**
  * The Java nodes of restarts.py, whose class Fleet describes the input and output. This file is compiled against the
@@ -28,11 +28,14 @@ public final class Fleet {
     private static final int NODES_PER_WATCHER = 10;
 
     public static void main(String[] arguments) throws IOException {
-        List<Node> nodes = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of(arguments[0]))) {
-            String[] fields = line.split(" ", 2);
-            nodes.add(new Node(fields[0], Path.of(fields[1]), nodes.size() % NODES_PER_WATCHER == 0));
-        }
+        List<String> lines = Files.readAllLines(Path.of(arguments[0]));
+        List<Node> nodes = IntStream.range(0, lines.size())
+                .parallel()
+                .mapToObj(number -> {
+                    String[] fields = lines.get(number).split(" ", 2);
+                    return new Node(fields[0], Path.of(fields[1]), number % NODES_PER_WATCHER == 0);
+                })
+                .toList();
         for (Scanner input = new Scanner(System.in); input.hasNextLong(); ) {
             long since = input.nextLong();
             long back = nodes.stream().filter(node -> node.isBackSince(since)).count();

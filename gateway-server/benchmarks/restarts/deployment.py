@@ -13,7 +13,7 @@ import urllib.request
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-NAMESPACES, NODES_EACH = 100, 20
+NAMESPACES, NODES_EACH = 50, 20  # More nodes can saturate their own core, which would delay their handshakes.
 NODES = NAMESPACES * NODES_EACH
 GATEWAY_CORE, *CLIENT_CORES = sorted(os.sched_getaffinity(0))
 PERIOD = 0.1
@@ -43,6 +43,8 @@ class Process(subprocess.Popen):
 
     def __init__(self, command, cores, log, environment):
         self._log = log
+        self._throttle = None
+        self._is_stopping = False
         arguments = ["taskset", "-c", ",".join(map(str, cores)), *map(str, command)]
         with open(log, "ab") as errors:
             pipe = subprocess.PIPE
@@ -55,23 +57,28 @@ class Process(subprocess.Popen):
         return line
 
     def cpu_seconds(self):
-        fields = Path(f"/proc/{self.pid}/stat").read_text().rpartition(")")[2].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return time.clock_gettime(~self.pid << 3 | 2)  # The clock ID that clock_getcpuclockid(3) would return.
 
     def limit_cpu(self, share):
-        """Stops the process for a part of each period. Unlike a control group, this needs no privileges."""
+        """Stops the process when it has used its share of a period. Unlike a control group, this needs no privileges."""
 
         def throttle():
-            while self.poll() is None:
+            os.sched_setaffinity(0, [GATEWAY_CORE])  # On the nodes' busy cores, this thread would wake up late.
+            while not self._is_stopping:
+                start, before = time.monotonic(), self.cpu_seconds()
                 self.send_signal(signal.SIGCONT)
                 time.sleep(share * PERIOD)
                 self.send_signal(signal.SIGSTOP)
-                time.sleep((1 - share) * PERIOD)
+                time.sleep(max(0, start + (self.cpu_seconds() - before) / share - time.monotonic()))
 
         if share < 1:
-            threading.Thread(target=throttle, daemon=True).start()
+            self._throttle = threading.Thread(target=throttle, daemon=True)
+            self._throttle.start()
 
     def stop(self):
+        self._is_stopping = True
+        if self._throttle:
+            self._throttle.join()
         self.kill()
         self.wait()
 
@@ -121,7 +128,7 @@ class Deployment(contextlib.ExitStack):
             self._enroll()
         return gateways
 
-    def start_gateway(self, number=0, cpu_limit=1):
+    def start_gateway(self, number=0):
         """Returns when the gateway is ready."""
         port = node_port(number)
         command = [self._release / "bin/rollcall-gateway", "serve", f"--config={self._config}/gateway.yaml"]
@@ -133,7 +140,6 @@ class Deployment(contextlib.ExitStack):
             command += [f"--peer-port={port + 2}", "--advertise-host=localhost", f"--public-addresses={addresses}"]
             command += [f"--enroll-addresses=localhost:{node_port(0) + 1}"]
         gateway = self._start(Process, f"gateway-{number}", command, [GATEWAY_CORE])
-        gateway.limit_cpu(cpu_limit)
         while not gateway.read_line().startswith("Gateway ready"):
             pass
         return gateway
@@ -174,7 +180,8 @@ class Deployment(contextlib.ExitStack):
         file.write_text("".join(f"{self._targets(number)} {self._nodes[number]}\n" for number in numbers))
         if kind == "java":
             # Real nodes have a CPU each. These share one, which the optimizing compiler must not occupy.
-            options = ["-XX:TieredStopAtLevel=1", "-Xms2g", "-cp", self._release / "lib/rollcall.jar"]
+            options = ["-XX:TieredStopAtLevel=1", "-Xms4g", "-XX:+UseTransparentHugePages"]
+            options += ["-cp", self._release / "lib/rollcall.jar"]
             command = ["java", *options, HERE / "Fleet.java", file]
         else:
             command = [sys.executable, HERE / "fleet.py", kind, file]

@@ -1,4 +1,4 @@
-"""Measures how 2,000 enrolled nodes return to a gateway with a CPU limit: restarts.py NAME DIR CHECKOUT [BASELINE]
+"""Measures how 1,000 enrolled nodes return to a gateway with a CPU limit: restarts.py NAME DIR CHECKOUT [BASELINE]
 
 NAME is restarts or outages. scripts/bench starts this program in a private network namespace, where each node has its
 own loopback address. The gateways have one core, and the nodes have the others. Each checkout is measured with its own
@@ -23,7 +23,7 @@ LOOSER = 1.6
 SETTLING_TIME, STEADY_TIME, LONG_OUTAGE, TIMEOUT = 45, 20, 600, 300
 
 JAVA = [("java", range(NODES))]
-MIXED = [("python", range(300)), ("legacy", range(300, 600)), ("java", range(600, NODES))]
+MIXED = [("python", range(200)), ("legacy", range(200, 400)), ("java", range(400, NODES))]
 
 Result = collections.namedtuple("Result", "seconds cpu_seconds")
 
@@ -53,11 +53,13 @@ class Run:
         return steady / UTILIZATION
 
     def restart(self, limit, outage=0):
+        """Kills the gateway, and starts it again. The limit and the measurement begin when it is ready."""
         certificates = self._deployment.certificates()
         self._gateways.pop().stop()
         time.sleep(outage + 1)  # The nodes may still be reading the last replies.
         since, accepted = time.monotonic_ns(), accepted_connections()
-        self._gateways.append(self._deployment.start_gateway(cpu_limit=limit))
+        self._gateways.append(self._deployment.start_gateway())
+        self._gateways[-1].limit_cpu(limit)
         title = f"outage of {outage} s" if outage else "restart"
         return self._measure(f"{title} at {limit:.0%} of a core", since, accepted, certificates)
 
@@ -77,7 +79,7 @@ class Run:
         missing = self._await_nodes(since)
         result = Result(time.monotonic() - start, self._cpu_seconds() - cpu)
         connections = (accepted_connections() - accepted) / NODES
-        time.sleep(SETTLING_TIME)  # Late expiries and renewals count too.
+        time.sleep(SETTLING_TIME)  # Late renewals count too, and missed checks must not carry over to the next restart.
         expired = sum(fleet.count(since)[1] for fleet in self._fleets)
         renewed = len(self._deployment.certificates() - certificates)
         print(
@@ -87,11 +89,6 @@ class Run:
         )
         if (missing or expired) and self._deployment.directory.name != "baseline":
             raise RuntimeError(f"live nodes were lost; see {self._deployment.directory}")
-        if missing:  # The next measurement must begin with a complete fleet.
-            for gateway in self._gateways:
-                gateway.stop()
-            self._gateways = [self._deployment.start_gateway()]
-            self._await_nodes(time.monotonic_ns())
         return result
 
     def _await_nodes(self, since):
@@ -118,7 +115,7 @@ def restarts(directory, checkouts):
                 run = Run(deployment, JAVA)
                 if pair == 0:
                     tight = min(1, run.choose_limit())
-                    limits = limits or sorted({1, min(1, LOOSER * tight), tight})
+                    limits = limits or sorted({1, min(1, LOOSER * tight), tight}, reverse=True)
                 for limit in limits:
                     results[name, limit].append(run.restart(limit))
     if len(builds) > 1:
