@@ -3,6 +3,7 @@
 import contextlib
 import socket
 import threading
+import time
 from unittest import mock
 
 from fake_gateway import FakeGateway
@@ -37,8 +38,15 @@ class OverloadTest(FakeEnrollmentCase):
                 client._update_check.check()
         return len(self.server.claims) - 1
 
-    def test_a_new_connection_survives_missed_deadlines_until_the_handshake_timeout(self):
+    def test_a_silent_gateway_is_left_after_two_missed_deadlines(self):
         client = self.client()
+        with client._connections.preferred() as connection:
+            self.assertEqual(["DEADLINE_EXCEEDED"] * 2, [self.failure_of(client) for _ in range(2)])
+            self.assertTrue(connection.is_retired)
+
+    def test_in_a_long_outage_a_new_connection_survives_missed_deadlines_until_the_handshake_timeout(self):
+        client = self.client()
+        client._calls._failing_since = time.monotonic() - 60
         with client._connections.preferred() as connection:
             self.assertEqual(["DEADLINE_EXCEEDED"] * 3, [self.failure_of(client) for _ in range(3)])
             self.assertFalse(connection.is_retired)

@@ -22,9 +22,10 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
-# How many seconds a new connection is kept although calls time out, because its handshake may wait at the gateway.
-_HANDSHAKE_TIMEOUT = 10.0
-# A new connection that fails after this many seconds counts as a timeout. An overloaded gateway refuses it after 8 s.
+# How many seconds a new connection is kept at most although calls time out. Its handshake may wait at the gateway, but
+# gRPC does not reveal whether TCP has connected, and TCP's own retries become rare after this time.
+_HANDSHAKE_TIMEOUT = 15.0
+# A new connection that fails after this many seconds counts as a timeout. The gateway is probably overloaded.
 _SLOW_HANDSHAKE = 6.0
 # How long a refused stream waits for the renewal of its credentials before it reports an outage, in seconds.
 _STREAM_RENEWAL_TIMEOUT = 3.0
@@ -99,6 +100,7 @@ class Calls:
         self._renewal = renewal
         self.timeout = timeout
         self.position = ReadPosition()
+        self._failing_since: Optional[float] = None
         self._lock = threading.Lock()
         self._observers: List[Callable[[Revision], None]] = []
         connections.set_health_check(self._is_healthy)
@@ -207,6 +209,7 @@ class Calls:
             connection.has_responded = True
             self.connections.discard_unanswered()
         connection.missed_deadlines = 0
+        self._failing_since = None
         revision = Revision._of(reply)
         previous = self.position.advance(revision)
         with self._lock:
@@ -235,6 +238,8 @@ class Calls:
                 str(failure), "UNAVAILABLE", reason=failure.reason, retry_after=failure.retry_after, is_transient=True
             )
         connection.has_responded |= failure.reason is not None
+        if not connection.has_responded:
+            self._record_outage()
         needs_renewal = failure.code == "UNAUTHENTICATED"
         if _is_slow_handshake(connection, error):  # A diagnosis would add another handshake to the gateway's load.
             self.connections.fail_over_from(connection, is_dead=True, try_each_address=True)
@@ -278,9 +283,16 @@ class Calls:
         so timeouts may be the only sign that the connection is broken.
         """
         connection.missed_deadlines += 1
-        is_new = not connection.has_responded and connection.age < _HANDSHAKE_TIMEOUT
+        # The wait grows with the outage, so that a client soon leaves a frozen gateway behind a load balancer.
+        grace_period = min(_HANDSHAKE_TIMEOUT, self._record_outage() / 3)
+        is_new = not connection.has_responded and connection.age < grace_period
         is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES and not is_new
         self.connections.fail_over_from(connection, is_dead, try_each_address=True)
+
+    def _record_outage(self) -> float:
+        """Returns the seconds since the first failure after the latest reply."""
+        since = self._failing_since = self._failing_since or time.monotonic()
+        return time.monotonic() - since
 
 
 def _is_slow_handshake(connection: Connection, error: grpc.RpcError) -> bool:

@@ -1,9 +1,6 @@
 package io.rollcall.cli;
 
-import io.grpc.netty.InternalNettyChannelBuilder;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.EventLoopGroup;
-import java.util.Set;
+import io.rollcall.client.internal.connection.NettyChannels;
 
 /**
  * Stops the threads that wait for sockets. HotSpot delays its exit by 300 ms while any thread is in native code, which
@@ -14,16 +11,11 @@ final class NetworkThreads {
 
     /** Affects the whole JVM, so call this only just before it exits. */
     static void stop() {
-        Set<Thread> threads = Thread.getAllStackTraces().keySet();
+
         // Java 17's HttpClient cannot be closed.
-        threads.stream()
+        Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().endsWith("-SelectorManager"))
                 .forEach(Thread::interrupt);
-        // gRPC keeps its shared event loops for a second after the last channel has closed.
-        if (threads.stream().anyMatch(thread -> thread.getName().contains("-worker-ELG-"))) {
-            var transports = InternalNettyChannelBuilder.buildTransportFactory(
-                    NettyChannelBuilder.forTarget("unused").usePlaintext());
-            ((EventLoopGroup) transports.getScheduledExecutorService()).shutdownGracefully();
-        }
+        NettyChannels.stop();
     }
 }

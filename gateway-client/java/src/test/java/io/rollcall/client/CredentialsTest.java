@@ -17,6 +17,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.HandshakeTimeout;
 import io.rollcall.client.internal.connection.ServerChannel;
 import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.connection.TlsDialer;
@@ -514,7 +515,7 @@ class CredentialsTest {
                 .findFirst()
                 .orElseThrow();
         TlsDialer dialer = new TlsDialer(NodeCredentials.fromDirectory(directory), null, CallLimits.DEFAULT, List.of());
-        ServerChannel server = new ServerChannel(address, dialer, System::nanoTime);
+        ServerChannel server = new ServerChannel(address, dialer, new HandshakeTimeout(System::nanoTime));
         try {
             var stub = GatewayServiceGrpc.newBlockingStub(server.channel());
             assertThat(stub.healthCheck(HealthCheckRequest.getDefaultInstance()).getStatus())

@@ -37,6 +37,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -80,9 +81,9 @@ class FreshReadsTest {
         private final Dialer plaintext = new PlaintextDialer(LIMITS, List.of(new RequestRecorder()));
 
         @Override
-        public ManagedChannel dial(Target target) {
+        public ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout) {
             List<Target> backends = balancers.getOrDefault(target, new ArrayList<>(List.of(target)));
-            ManagedChannel channel = plaintext.dial(backends.get(0));
+            ManagedChannel channel = plaintext.dial(backends.get(0), handshakeTimeout);
             Collections.rotate(backends, -1);
             return channel;
         }

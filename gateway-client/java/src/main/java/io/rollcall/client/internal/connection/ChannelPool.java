@@ -48,6 +48,7 @@ public final class ChannelPool implements AutoCloseable {
     private final Supplier<List<String>> stamps;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
+    private final HandshakeTimeout handshakeTimeout;
     private final GatewaySearch search;
     private final Map<Target, ServerChannel> channels = new HashMap<>();
     private final Map<Target, HostAddresses> hosts = new ConcurrentHashMap<>();
@@ -91,6 +92,7 @@ public final class ChannelPool implements AutoCloseable {
         this.stamps = stamps;
         this.random = random;
         this.nanoClock = nanoClock;
+        this.handshakeTimeout = new HandshakeTimeout(nanoClock);
         this.newHost = target -> new HostAddresses(() -> resolver.apply(target), lookups);
         this.search = new GatewaySearch(this, random, nanoClock);
     }
@@ -209,6 +211,9 @@ public final class ChannelPool implements AutoCloseable {
             if (channels.get(preferredTarget()) != server) {
                 return;
             }
+            if (!tryEachAddress && targets.size() > 1) {
+                handshakeTimeout.recordRefusal(); // The other nodes of this gateway are failing over too.
+            }
             if (failed.isResolved()) {
                 alternatives.removeFirst();
                 channels.remove(failed);
@@ -227,6 +232,15 @@ public final class ChannelPool implements AutoCloseable {
         if (failed.isResolved()) {
             server.retire(); // The address may have left the DNS record, in which case it is never used again.
         }
+    }
+
+    /** Saves the other gateways the handshakes of this client, now that the preferred gateway has responded. */
+    void stopConnectingToOthers(ServerChannel server) {
+        List<ServerChannel> all;
+        synchronized (this) {
+            all = channels.get(preferredTarget()) == server ? List.copyOf(channels.values()) : List.of();
+        }
+        all.stream().filter(other -> other != server).forEach(ServerChannel::stopConnecting);
     }
 
     /** Closes a channel, so that the next call to its address opens a connection that may reach another gateway. */
@@ -257,7 +271,7 @@ public final class ChannelPool implements AutoCloseable {
         }
         Dialer dialer = Objects.requireNonNull(current);
         return addresses.stream()
-                .map(address -> new ServerChannel(address, dialer, nanoClock))
+                .map(address -> new ServerChannel(address, dialer, handshakeTimeout))
                 .toList();
     }
 
@@ -350,7 +364,7 @@ public final class ChannelPool implements AutoCloseable {
         Dialer dialer = Objects.requireNonNull(current, "preferred() must be called first");
         return channels.computeIfAbsent(target, address -> {
             hostOf(address).refresh();
-            return new ServerChannel(address, dialer, nanoClock);
+            return new ServerChannel(address, dialer, handshakeTimeout);
         });
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.client.internal.connection;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.rollcall.client.NodeCredentials;
@@ -79,6 +80,12 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
                         || cause instanceof NoRouteToHostException
                         || cause instanceof UnresolvedAddressException
                         || (cause instanceof SSLException && !(cause instanceof SslHandshakeTimeoutException)));
+    }
+
+    /** Returns whether the host has refused the TCP connection. */
+    static boolean isPortClosed(Status status) {
+        return causes(status.getCause()).stream()
+                .anyMatch(cause -> cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException));
     }
 
     /** Returns whether a call failed because its certificate or token was refused. */

@@ -5,8 +5,10 @@ import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.internal.credentials.Validity;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Dialer {
 
-    /** Creates a channel to the given address. The channel connects on first use. */
-    ManagedChannel dial(Target target);
+    /**
+     * Creates a channel to the given address. The channel connects on first use.
+     *
+     * @param handshakeTimeout supplies the time limit for the TLS handshake of each connection
+     */
+    ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout);
 
     /**
      * Diagnoses why a call to {@code target} failed. Returns empty unless the failure was caused by a problem with that

@@ -10,19 +10,21 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Reports every lost connection as UNAVAILABLE, which is the status that makes the client retry at the next address.
  * Without this interceptor, grpc-netty 1.83 reports UNKNOWN ("channel closed") if the connection breaks while a request
  * is being written.
  *
- * <p>An overloaded gateway closes a new connection after several seconds. That is reported as DEADLINE_EXCEEDED, so that
+ * <p>An overloaded gateway closes a new connection that has waited too long. That is reported as DEADLINE_EXCEEDED, so that
  * the client backs off, and does not conclude that the gateway is gone.
  *
  * @param hasWaited whether the call began on a new connection, and that connection is now several seconds old
  * @param onUnavailable runs when a call fails with UNAVAILABLE and no trailers, before the caller is notified
  */
-record LostConnectionInterceptor(BooleanSupplier hasWaited, Runnable onUnavailable) implements ClientInterceptor {
+record LostConnectionInterceptor(BooleanSupplier hasWaited, Consumer<Status> onUnavailable)
+        implements ClientInterceptor {
     /** The description of a DEADLINE_EXCEEDED that concerns the connection, and not the deadline of the call. */
     static final String UNANSWERED = "the gateway did not respond on a new connection";
 
@@ -45,7 +47,7 @@ record LostConnectionInterceptor(BooleanSupplier hasWaited, Runnable onUnavailab
                 // first call can complete before that state changes to READY.
                 if (reported.getCode() == Status.Code.UNAVAILABLE
                         && trailers.keys().isEmpty()) {
-                    onUnavailable.run();
+                    onUnavailable.accept(reported);
                     if (!hasResponded && hasWaited.getAsBoolean() && ConnectionFault.isUnanswered(reported)) {
                         reported = Status.DEADLINE_EXCEEDED
                                 .withDescription(UNANSWERED)

@@ -2,13 +2,15 @@ package io.rollcall.client.internal.connection;
 
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Connects in plaintext and without a token, for tests against a fake gateway. Only loopback addresses are allowed. */
 public record PlaintextDialer(CallLimits limits, List<ClientInterceptor> interceptors) implements Dialer {
 
     @Override
-    public ManagedChannel dial(Target target) {
+    public ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout) {
         target.requireLoopback();
         return LenientResolver.channelBuilder(target)
                 .usePlaintext()

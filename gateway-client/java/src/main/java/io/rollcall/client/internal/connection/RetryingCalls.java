@@ -200,10 +200,12 @@ public final class RetryingCalls {
 
     /** Returns whether any gateway address accepts a TCP connection. Blocks for up to the connect timeout of each. */
     public boolean isAnyPortOpen() {
-        return pool.targets().stream()
-                .flatMap(target -> Stream.concat(
-                        Stream.of(target), target.resolve().stream().skip(1)))
-                .anyMatch(target -> target.acceptsConnections(limits.connectTimeoutMillis()));
+        // The probes of a whole fleet would add to an overloaded gateway's backlog.
+        return pool.preferred().isAwaitingHandshake()
+                || pool.targets().stream()
+                        .flatMap(target -> Stream.concat(
+                                Stream.of(target), target.resolve().stream().skip(1)))
+                        .anyMatch(target -> target.acceptsConnections(limits.connectTimeoutMillis()));
     }
 
     /** Returns the channel that the next call will use. */
@@ -232,7 +234,9 @@ public final class RetryingCalls {
 
     /** Records that the gateway responded, without notifying the revision observers. */
     void recordResponse(ServerChannel server) {
-        server.recordResponse();
+        if (server.recordResponse()) {
+            pool.stopConnectingToOthers(server);
+        }
         pool.probePrimaryIfDue();
     }
 
@@ -247,6 +251,8 @@ public final class RetryingCalls {
         server.recordFailure(code);
         if (needsFailover(code)) {
             pool.failOverFrom(server, isBehind || code == Status.Code.DEADLINE_EXCEEDED);
+        } else if (code != Status.Code.CANCELLED) {
+            server.recordResponse(); // A refusal also shows that the connection works.
         }
         if (isBehind) {
             pool.discard(server);

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The channel to one gateway address. Tracks failed calls to decide when to reconnect. Thread-safe. */
@@ -26,16 +25,10 @@ public final class ServerChannel {
      */
     private static final int MAX_MISSED_DEADLINES = 2;
 
-    /**
-     * How long a new connection is kept although calls time out, because its handshake may be waiting at the gateway.
-     * This is also Netty's limit for the handshake. A longer one would delay the failover behind a load balancer.
-     */
-    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+    /** A new connection that fails after this time has waited at the gateway. The TCP connect timeout is shorter. */
+    private static final Duration SLOW_HANDSHAKE = Duration.ofSeconds(6);
 
-    /** Longer than the TCP connect timeout, and shorter than the 8 s after which an overloaded gateway refuses. */
-    static final Duration SLOW_HANDSHAKE = Duration.ofSeconds(6);
-
-    private final LongSupplier nanoClock;
+    private final HandshakeTimeout timeouts;
     private final Target target;
     private final Dialer dialer;
     private final AtomicInteger missedDeadlines = new AtomicInteger();
@@ -46,13 +39,13 @@ public final class ServerChannel {
     private volatile ManagedChannel channel;
     private volatile boolean isRetired;
 
-    /** The time at which the latest connection was requested, or null once the gateway has responded on it. */
-    private volatile @Nullable Long connectingSince;
+    /** The latest connection, or null once the gateway has responded on it. */
+    private volatile HandshakeTimeout.@Nullable Attempt attempt;
 
-    public ServerChannel(Target target, Dialer dialer, LongSupplier nanoClock) {
-        this.nanoClock = nanoClock;
+    public ServerChannel(Target target, Dialer dialer, HandshakeTimeout timeouts) {
+        this.timeouts = timeouts;
         this.target = target;
-        this.channel = dialer.dial(target);
+        this.channel = dialer.dial(target, this::handshakeTimeout);
         this.dialer = dialer;
     }
 
@@ -65,9 +58,12 @@ public final class ServerChannel {
         reconnectIfFailed(channel);
         ManagedChannel current = channel;
         recordIfIdle(current);
-        Long since = current.getState(false) == ConnectivityState.READY ? null : connectingSince;
-        BooleanSupplier hasWaited = () -> since != null && hasElapsed(since, SLOW_HANDSHAKE);
-        return ClientInterceptors.intercept(current, new LostConnectionInterceptor(hasWaited, () -> {
+        HandshakeTimeout.Attempt pending = current.getState(false) == ConnectivityState.READY ? null : attempt;
+        BooleanSupplier hasWaited = () -> pending != null && pending.hasLasted(SLOW_HANDSHAKE);
+        return ClientInterceptors.intercept(current, new LostConnectionInterceptor(hasWaited, status -> {
+            if (ConnectionFault.isPortClosed(status)) {
+                timeouts.recordRefusal();
+            }
             // A call can fail before its channel has entered the TRANSIENT_FAILURE state.
             if (current.getState(false) != ConnectivityState.READY) {
                 reconnect(current);
@@ -78,12 +74,29 @@ public final class ServerChannel {
     /** An idle channel opens a connection when it is next used. */
     private void recordIfIdle(ManagedChannel used) {
         if (used.getState(false) == ConnectivityState.IDLE) {
-            connectingSince = nanoClock.getAsLong();
+            attempt = timeouts.beginAttempt();
         }
     }
 
-    private boolean hasElapsed(long since, Duration time) {
-        return nanoClock.getAsLong() - since >= time.toNanos();
+    private Duration handshakeTimeout() {
+        HandshakeTimeout.Attempt current = attempt;
+        return current == null ? HandshakeTimeout.MIN : current.timeout();
+    }
+
+    /** Returns whether a connection has been pending for so long that its TCP part must have succeeded. */
+    boolean isAwaitingHandshake() {
+        HandshakeTimeout.Attempt pending = attempt;
+        return pending != null
+                && pending.hasLasted(HandshakeTimeout.MIN)
+                && channel.getState(false) == ConnectivityState.CONNECTING;
+    }
+
+    /** Closes a connection that waits for its handshake, once its calls have ended. */
+    void stopConnecting() {
+        ManagedChannel current = channel;
+        if (current.getState(false) == ConnectivityState.CONNECTING) {
+            reconnect(current);
+        }
     }
 
     private void reconnectIfFailed(ManagedChannel used) {
@@ -108,7 +121,7 @@ public final class ServerChannel {
             replaced.removeIf(ManagedChannel::isTerminated);
             replaced.add(failed);
             missedDeadlines.set(0);
-            channel = dialer.dial(target);
+            channel = dialer.dial(target, this::handshakeTimeout);
         }
         failed.shutdown();
     }
@@ -142,9 +155,13 @@ public final class ServerChannel {
         return Failures.of(failure, target, dialer.fault(target, failure));
     }
 
-    void recordResponse() {
-        connectingSince = null;
+    /** Returns whether this is the first response on a new connection. */
+    boolean recordResponse() {
+        boolean isFirst = attempt != null;
+        attempt = null;
+        timeouts.recordResponse();
         missedDeadlines.set(0);
+        return isFirst;
     }
 
     void recordFailure(Status.Code code) {
@@ -152,13 +169,15 @@ public final class ServerChannel {
             return;
         }
         ManagedChannel current = channel;
-        Long since = connectingSince;
-        boolean isNew = since != null && !hasElapsed(since, HANDSHAKE_TIMEOUT);
+        HandshakeTimeout.Attempt pending = attempt;
+        boolean isNew = pending != null && pending.isInGracePeriod();
         if (missedDeadlines.incrementAndGet() >= MAX_MISSED_DEADLINES && !isNew) {
             reconnect(current);
         } else if (current.getState(false) == ConnectivityState.CONNECTING) {
             current.notifyWhenStateChanged(ConnectivityState.CONNECTING, () -> {
-                missedDeadlines.set(0); // They say nothing about a connection that has just become ready.
+                if (current == channel) {
+                    missedDeadlines.set(0); // They say nothing about a connection that has just become ready.
+                }
                 reconnectIfFailed(current); // Otherwise gRPC would keep connecting, even after a failover.
             });
         }

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +132,7 @@ public final class TlsDialer implements Dialer {
     }
 
     @Override
-    public ManagedChannel dial(Target target) {
+    public ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout) {
         NettyChannelBuilder channel = LenientResolver.channelBuilder(target)
                 .sslContext(tls)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectTimeoutMillis())
@@ -143,7 +144,7 @@ public final class TlsDialer implements Dialer {
         if (serverName != null) {
             channel.overrideAuthority(serverName);
         }
-        return channel.build();
+        return NettyChannels.build(channel, handshakeTimeout);
     }
 
     @Override

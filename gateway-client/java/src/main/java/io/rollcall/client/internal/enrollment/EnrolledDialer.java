@@ -11,12 +11,14 @@ import io.rollcall.client.internal.connection.Dialer;
 import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.connection.TlsDialer;
 import io.rollcall.client.internal.credentials.Validity;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +29,8 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
         implements Dialer {
 
     @Override
-    public ManagedChannel dial(Target target) {
-        return tls.dial(target);
+    public ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout) {
+        return tls.dial(target, handshakeTimeout);
     }
 
     @Override

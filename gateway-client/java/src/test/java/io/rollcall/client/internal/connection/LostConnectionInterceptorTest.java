@@ -19,10 +19,10 @@ class LostConnectionInterceptorTest {
         AtomicInteger lost = new AtomicInteger();
         FakeGateway gateway =
                 FakeGateway.startWith(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)));
-        ManagedChannel channel =
-                new PlaintextDialer(CallLimits.DEFAULT, List.of()).dial(Target.parse("127.0.0.1:" + gateway.port()));
+        ManagedChannel channel = new PlaintextDialer(CallLimits.DEFAULT, List.of())
+                .dial(Target.parse("127.0.0.1:" + gateway.port()), () -> HandshakeTimeout.MIN);
         Runnable call = () -> GatewayServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(new LostConnectionInterceptor(() -> false, lost::incrementAndGet))
+                .withInterceptors(new LostConnectionInterceptor(() -> false, status -> lost.incrementAndGet()))
                 .healthCheck(HealthCheckRequest.getDefaultInstance());
         try (gateway) {
             gateway.fail();

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Attributes;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.client.Eventually;
 import io.rollcall.client.GatewayException;
@@ -24,11 +26,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,13 +45,13 @@ class ServerChannelTest {
     private final AtomicInteger connections = new AtomicInteger();
     private final List<ManagedChannel> dialed = new CopyOnWriteArrayList<>();
     private FakeGateway gateway = startGateway(TestPorts.reserve());
-    private final ServerChannel server =
-            new ServerChannel(Target.parse("127.0.0.1:" + gateway.port()), new RecordingDialer(), now::get);
+    private final ServerChannel server = new ServerChannel(
+            Target.parse("127.0.0.1:" + gateway.port()), new RecordingDialer(), new HandshakeTimeout(now::get));
 
     private final class RecordingDialer implements Dialer {
         @Override
-        public ManagedChannel dial(Target target) {
-            ManagedChannel channel = new PlaintextDialer(CallLimits.DEFAULT, List.of()).dial(target);
+        public ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout) {
+            ManagedChannel channel = new PlaintextDialer(CallLimits.DEFAULT, List.of()).dial(target, handshakeTimeout);
             dialed.add(channel);
             return channel;
         }
@@ -138,18 +142,51 @@ class ServerChannelTest {
     }
 
     @Test
-    void newConnection_survivesMissedDeadlines_untilTheHandshakeTimeout() throws IOException {
+    void newConnection_afterARefusal_survivesMissedDeadlines_untilTheHandshakeTimeout() throws IOException {
+        gateway.close();
+        assertThatThrownBy(this::call).hasMessageStartingWith("UNAVAILABLE");
         try (ServerSocket listener = listenSilently()) {
             new HeartbeatStream(server, (stream, cause) -> {});
             try (Socket unused = listener.accept()) {
-                now.set(ServerChannel.HANDSHAKE_TIMEOUT.toNanos() - 1);
+                now.set(HandshakeTimeout.LOWEST_MAX.toNanos() - 1);
                 missTwoDeadlines();
-                assertThat(dialed).hasSize(1);
-
-                now.incrementAndGet();
-                server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
                 assertThat(dialed).hasSize(2);
+
+                assertThat(server.isAwaitingHandshake()).isTrue();
+                now.addAndGet(HandshakeTimeout.LOWEST_MAX.toNanos());
+                server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
+                assertThat(dialed).hasSize(3);
             }
+        }
+    }
+
+    @Test
+    void silentGateway_isLeftAfterTwoMissedDeadlines_untilTheOutageGrowsLong() throws IOException {
+        List<Integer> reconnects = new ArrayList<>();
+        try (ServerSocket unused = listenSilently()) {
+            for (int seconds = 5; seconds <= 110; seconds += 5) {
+                server.afterConnecting(() -> {});
+                await().until(() -> dialed.get(reconnects.size()).getState(false) == ConnectivityState.CONNECTING);
+                now.set(Duration.ofSeconds(seconds).toNanos());
+                server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
+                if (dialed.size() > reconnects.size() + 1) {
+                    reconnects.add(seconds);
+                }
+            }
+        }
+        assertThat(reconnects).containsExactly(10, 20, 30, 45, 70, 105);
+    }
+
+    @Test
+    void handshakeTimeout_replacesThatOfNetty() throws IOException {
+        try (ServerSocket listener = listenSilently()) {
+            var builder = NettyChannelBuilder.forAddress(listener.getLocalSocketAddress());
+            ManagedChannel channel = NettyChannels.build(builder, () -> Duration.ofMillis(123));
+            var stub = GatewayServiceGrpc.newBlockingStub(channel);
+
+            assertThatThrownBy(() -> stub.healthCheck(HealthCheckRequest.getDefaultInstance()))
+                    .hasRootCauseMessage("handshake timed out after 123ms");
+            channel.shutdown();
         }
     }
 
@@ -170,7 +207,7 @@ class ServerChannelTest {
     void closedPort_isNeverATimeout() {
         gateway.close();
         var stub = GatewayServiceGrpc.newBlockingStub(server.channel());
-        now.set(ServerChannel.HANDSHAKE_TIMEOUT.toNanos());
+        now.set(HandshakeTimeout.LOWEST_MAX.toNanos());
 
         assertThatThrownBy(() -> stub.healthCheck(HealthCheckRequest.getDefaultInstance()))
                 .hasMessageStartingWith("UNAVAILABLE");

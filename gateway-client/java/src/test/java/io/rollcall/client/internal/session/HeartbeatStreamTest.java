@@ -3,6 +3,7 @@ package io.rollcall.client.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.client.internal.connection.CallLimits;
+import io.rollcall.client.internal.connection.HandshakeTimeout;
 import io.rollcall.client.internal.connection.PlaintextDialer;
 import io.rollcall.client.internal.connection.ServerChannel;
 import io.rollcall.client.internal.connection.Target;
@@ -21,7 +22,9 @@ class HeartbeatStreamTest {
 
     private final FakeGateway gateway = FakeGateway.start();
     private final ServerChannel server = new ServerChannel(
-            Target.parse(gateway.target()), new PlaintextDialer(CallLimits.DEFAULT, List.of()), System::nanoTime);
+            Target.parse(gateway.target()),
+            new PlaintextDialer(CallLimits.DEFAULT, List.of()),
+            new HandshakeTimeout(System::nanoTime));
     private final List<String> reportedCodes = new CopyOnWriteArrayList<>();
     private final HeartbeatStream stream =
             new HeartbeatStream(server, (broken, cause) -> reportedCodes.add(cause.code()));

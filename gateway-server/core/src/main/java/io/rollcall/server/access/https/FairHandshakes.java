@@ -34,7 +34,8 @@ final class FairHandshakes extends ALPNServerConnectionFactory {
 
     private final Bucket logLines = TokenBuckets.oncePer(Duration.ofMinutes(1), Ticker.systemTicker());
     private final Executor executor;
-    private final HandshakeBacklog<String, Step> backlog = new HandshakeBacklog<>(Ticker.systemTicker());
+    private final HandshakeBacklog<String, Step> backlog =
+            new HandshakeBacklog<>(HandshakeBacklog.RETRY_INTERVAL, Ticker.systemTicker());
     private final Multiset<String> running = HashMultiset.create();
 
     private record Step(String network, EndPoint socket, Runnable action) {}

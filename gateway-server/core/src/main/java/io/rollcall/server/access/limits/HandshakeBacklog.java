@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Under overload, that order would serve each client just as it gives up, and no handshake would complete. Once the
  * oldest has waited for {@link #OVERLOAD_DELAY}, the newest therefore comes first, both among the networks and among
  * the sockets of one network ("adaptive LIFO"). A flood must not always be the newest, so a network has this
- * advantage only once in {@link #MAX_DELAY}, which is as often as a refused client retries. Not thread-safe.
+ * advantage only once in {@link #RETRY_INTERVAL}. Not thread-safe.
  *
  * @param <N> the type that identifies a network
  * @param <S> the type of the sockets
@@ -30,39 +29,48 @@ public final class HandshakeBacklog<N, S> {
     /** Shorter than the default heartbeat interval of a managed namespace, after which a node tries another gateway. */
     public static final Duration OVERLOAD_DELAY = Duration.ofSeconds(4);
 
-    /** Leaves two seconds for the handshake itself, which grpc-java abandons 10 s after it has connected. */
-    public static final Duration MAX_DELAY = Duration.ofSeconds(8);
+    /** Slightly less than the 10 s after which a plain grpc-java client gives up and connects again. */
+    public static final Duration RETRY_INTERVAL = Duration.ofSeconds(8);
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-    /** Detecting a disconnect takes a system call, and most clients that leave early do so at once. */
-    private static final Duration CHECKED_AGE = SWEEP_INTERVAL.multipliedBy(2);
+    /** Detecting a disconnect takes a system call, so a socket is checked at its first sweep and then only this often. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(12);
 
+    private final Duration maxDelay;
     private final Ticker ticker;
 
     /** The sockets of each network, oldest first. No queue is empty. */
     private final Map<N, Deque<Waiting<S>>> sockets = new HashMap<>();
 
     /** Has one entry for each key of {@link #sockets}, oldest first. */
-    private final Deque<Waiting<N>> turns = new ArrayDeque<>();
+    private final Deque<Turn<N, S>> turns = new ArrayDeque<>();
 
     /** The times at which networks were served as the newest, during the current overload. */
     private final Map<N, Long> favoredAt = new HashMap<>();
 
     private long sweptAt;
 
-    private record Waiting<T>(T value, long since) {}
+    private record Waiting<S>(S value, long since) {}
 
-    public HandshakeBacklog(Ticker ticker) {
+    private record Turn<N, S>(N network, Deque<Waiting<S>> queue, long since) {
+        Turn<N, S> renewedAt(long now) {
+            return new Turn<>(network, queue, now);
+        }
+    }
+
+    public HandshakeBacklog(Duration maxDelay, Ticker ticker) {
+        this.maxDelay = maxDelay;
         this.ticker = ticker;
         this.sweptAt = ticker.read();
     }
 
     public void add(N network, S socket) {
-        if (!sockets.containsKey(network)) {
-            turns.add(new Waiting<>(network, ticker.read()));
+        Deque<Waiting<S>> queue = sockets.computeIfAbsent(network, key -> new ArrayDeque<>(1));
+        if (queue.isEmpty()) {
+            turns.add(new Turn<>(network, queue, ticker.read()));
         }
-        sockets.computeIfAbsent(network, key -> new ArrayDeque<>(1)).add(new Waiting<>(socket, ticker.read()));
+        queue.add(new Waiting<>(socket, ticker.read()));
     }
 
     /** Returns whether {@link #next} would return a socket. */
@@ -72,43 +80,43 @@ public final class HandshakeBacklog<N, S> {
 
     /** Removes and returns the socket whose turn it is, among the networks that may begin another handshake. */
     public Optional<S> next(Predicate<N> mayBegin) {
-        Waiting<N> oldest = find(turns.iterator(), mayBegin);
+        Turn<N, S> oldest = find(turns.iterator(), mayBegin);
         if (oldest == null) {
             return Optional.empty();
         }
-        N network = takeTurn(oldest, mayBegin);
-        Deque<Waiting<S>> queue = Objects.requireNonNull(sockets.get(network));
-        Waiting<S> socket = hasWaited(queue.getFirst(), OVERLOAD_DELAY) ? queue.removeLast() : queue.removeFirst();
+        Turn<N, S> turn = takeTurn(oldest, mayBegin);
+        Deque<Waiting<S>> queue = turn.queue();
+        Waiting<S> socket = hasWaitedTooLong(queue.getFirst().since()) ? queue.removeLast() : queue.removeFirst();
         if (queue.isEmpty()) {
-            sockets.remove(network);
+            sockets.remove(turn.network());
         } else {
-            turns.addLast(new Waiting<>(network, ticker.read()));
+            turns.addLast(turn.renewedAt(ticker.read()));
         }
         return Optional.of(socket.value());
     }
 
-    private N takeTurn(Waiting<N> oldest, Predicate<N> mayBegin) {
-        if (hasWaited(oldest, OVERLOAD_DELAY)) {
-            Waiting<N> newest =
+    private Turn<N, S> takeTurn(Turn<N, S> oldest, Predicate<N> mayBegin) {
+        if (hasWaitedTooLong(oldest.since())) {
+            Turn<N, S> newest =
                     find(turns.descendingIterator(), mayBegin.and(network -> !favoredAt.containsKey(network)));
             if (newest != null) {
                 turns.removeLastOccurrence(newest);
-                favoredAt.put(newest.value(), ticker.read());
-                return newest.value();
+                favoredAt.put(newest.network(), ticker.read());
+                return newest;
             }
         } else if (!favoredAt.isEmpty()) {
             favoredAt.clear();
         }
         turns.removeFirstOccurrence(oldest);
-        return oldest.value();
+        return oldest;
     }
 
-    private @Nullable Waiting<N> find(Iterator<Waiting<N>> order, Predicate<N> mayBegin) {
-        return Iterators.find(order, turn -> mayBegin.test(turn.value()), null);
+    private @Nullable Turn<N, S> find(Iterator<Turn<N, S>> order, Predicate<N> mayBegin) {
+        return Iterators.find(order, turn -> mayBegin.test(turn.network()), null);
     }
 
     /**
-     * Removes and returns the sockets that have waited for {@link #MAX_DELAY}, and new ones whose clients have
+     * Removes and returns the sockets that have waited for the maximum delay, and those whose clients have
      * disconnected. The caller must close them. This method may be called often, but sweeps at most once a second.
      */
     public List<S> removeExpired(Predicate<S> isDisconnected) {
@@ -116,14 +124,16 @@ public final class HandshakeBacklog<N, S> {
         if (now - sweptAt < SWEEP_INTERVAL.toNanos()) {
             return List.of();
         }
+        long elapsed = now - sweptAt;
         sweptAt = now;
-        favoredAt.values().removeIf(time -> now - time >= MAX_DELAY.toNanos());
+        favoredAt.values().removeIf(time -> now - time >= RETRY_INTERVAL.toNanos());
         List<S> expired = new ArrayList<>();
         for (Deque<Waiting<S>> queue : sockets.values()) {
             for (int left = queue.size(); left > 0; left--) {
                 Waiting<S> socket = queue.removeFirst();
-                if (hasWaited(socket, MAX_DELAY)
-                        || (!hasWaited(socket, CHECKED_AGE) && isDisconnected.test(socket.value()))) {
+                long age = now - socket.since();
+                boolean isCheckDue = age % CHECK_INTERVAL.toNanos() <= elapsed;
+                if (age >= maxDelay.toNanos() || (isCheckDue && isDisconnected.test(socket.value()))) {
                     expired.add(socket.value());
                 } else {
                     queue.addLast(socket);
@@ -131,15 +141,22 @@ public final class HandshakeBacklog<N, S> {
             }
         }
         sockets.values().removeIf(Deque::isEmpty);
-        turns.removeIf(turn -> !sockets.containsKey(turn.value()));
-        // A NAT may always have a waiting socket. It gets a new place, like a single client that connects again.
-        while (!turns.isEmpty() && hasWaited(turns.getFirst(), MAX_DELAY)) {
-            turns.addLast(new Waiting<>(turns.removeFirst().value(), now));
-        }
+        turns.removeIf(turn -> turn.queue().isEmpty());
+        moveUpRetryingNetworks(now);
         return expired;
     }
 
-    private boolean hasWaited(Waiting<?> entry, Duration time) {
-        return ticker.read() - entry.since() >= time.toNanos();
+    /** A NAT may always have a waiting socket. It gets a new place, like a single client that connects again. */
+    private void moveUpRetryingNetworks(long now) {
+        long interval = RETRY_INTERVAL.toNanos();
+        Predicate<Turn<N, S>> isRetrying = turn ->
+                now - turn.since() >= interval && now - turn.queue().getLast().since() < interval;
+        List<Turn<N, S>> retrying = turns.stream().filter(isRetrying).toList();
+        turns.removeIf(isRetrying);
+        retrying.forEach(turn -> turns.addLast(turn.renewedAt(now)));
+    }
+
+    private boolean hasWaitedTooLong(long arrival) {
+        return ticker.read() - arrival >= OVERLOAD_DELAY.toNanos();
     }
 }

@@ -54,6 +54,9 @@ final class HandshakeQueue {
      */
     static final int MAX_TURNS_BETWEEN_STARTS = 4;
 
+    /** As long as Rollcall's clients wait. A fleet that is refused all at once would also return all at once. */
+    private static final Duration MAX_DELAY = Duration.ofMinutes(2);
+
     private final Executor afterNextPoll;
     private final Ticker ticker;
     private final HandshakeBacklog<Network, NewSocket> backlog;
@@ -86,7 +89,7 @@ final class HandshakeQueue {
     HandshakeQueue(Executor afterNextPoll, Ticker ticker) {
         this.afterNextPoll = afterNextPoll;
         this.ticker = ticker;
-        this.backlog = new HandshakeBacklog<>(ticker);
+        this.backlog = new HandshakeBacklog<>(MAX_DELAY, ticker);
     }
 
     void start(NewSocket socket) {

@@ -2,6 +2,7 @@ package io.rollcall.server.access.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HandshakeBacklogTest {
     private long seconds;
     private final HandshakeBacklog<Character, String> backlog =
-            new HandshakeBacklog<>(() -> TimeUnit.SECONDS.toNanos(seconds));
+            new HandshakeBacklog<>(Duration.ofSeconds(30), () -> TimeUnit.SECONDS.toNanos(seconds));
 
     private void add(String... sockets) {
         Stream.of(sockets).forEach(socket -> backlog.add(socket.charAt(0), socket));
@@ -56,11 +57,13 @@ class HandshakeBacklogTest {
 
     @Test
     void oldAndDisconnectedSockets_expire_andTheirNetworksAreForgotten() {
-        add("a1", "x1");
+        add("a1", "d1", "x1");
         seconds = 7;
         add("b1", "c1");
         assertThat(backlog.removeExpired("c1"::equals)).containsExactly("c1");
-        seconds = 8;
+        seconds = 12;
+        assertThat(backlog.removeExpired("d1"::equals)).containsExactly("d1");
+        seconds = 30;
         assertThat(backlog.removeExpired(socket -> false)).containsExactlyInAnyOrder("a1", "x1");
 
         assertThat(takeAll()).isEqualTo("b1");
@@ -69,12 +72,12 @@ class HandshakeBacklogTest {
 
     @Test
     void i4_aNetworkThatAlwaysHasAWaitingSocket_doesNotStayLast() {
-        add("a1");
+        add("a1", "d1");
         seconds = 2;
         add("a2", "b1", "c1");
         seconds = 8;
         backlog.removeExpired(socket -> false);
 
-        assertThat(takeAll()).isEqualTo("a2 c1 b1");
+        assertThat(takeAll()).isEqualTo("a2 c1 b1 d1 a1");
     }
 }

@@ -157,7 +157,8 @@ class HandshakeQueueTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, false, 7, 0", "100, false, 8, 100", "100, true, 1, 100", "100, true, 0, 83", "5, true, 60, 0"})
+    @CsvSource({"100, false, 119, 0", "100, false, 120, 100", "100, true, 1, 100", "100, true, 0, 83", "5, true, 60, 0"
+    })
     void onlyUnderCongestion_oldAndDisconnectedSocketsAreRefused(
             int sockets, boolean isDisconnected, int seconds, int refused) {
         for (int i = 0; i < sockets; i++) {

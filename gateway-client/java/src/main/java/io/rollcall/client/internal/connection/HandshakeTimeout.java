@@ -1,0 +1,65 @@
+package io.rollcall.client.internal.connection;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how long a client waits for a gateway that has accepted a connection but does not respond. Reconnecting adds
+ * work to an overloaded gateway, but it is the only way to leave a frozen gateway behind a load balancer.
+ *
+ * <p>After a refused connection, a gateway is restarting or gone, so all of its nodes connect at once. The client then
+ * waits for one to two minutes. Otherwise, the wait grows with the duration of the outage. Thread-safe.
+ */
+public final class HandshakeTimeout {
+    /** Netty's default. */
+    static final Duration MIN = Duration.ofSeconds(10);
+
+    /** Each client has its own maximum between this time and twice as much, so that a fleet does not retry together. */
+    static final Duration LOWEST_MAX = Duration.ofMinutes(1);
+
+    private final LongSupplier nanoClock;
+    private final Duration max;
+    private @Nullable Long firstAttemptAt;
+    private boolean wasRefused;
+
+    /** A connection on which the gateway has not responded yet. */
+    record Attempt(LongSupplier nanoClock, long startedAt, Duration gracePeriod) {
+        boolean hasLasted(Duration time) {
+            return nanoClock.getAsLong() - startedAt >= time.toNanos();
+        }
+
+        /** Returns whether the connection must be kept, however many calls have missed their deadlines. */
+        boolean isInGracePeriod() {
+            return !hasLasted(gracePeriod);
+        }
+
+        Duration timeout() {
+            return gracePeriod.compareTo(MIN) > 0 ? gracePeriod : MIN;
+        }
+    }
+
+    public HandshakeTimeout(LongSupplier nanoClock) {
+        this.max = LOWEST_MAX.plusMillis(ThreadLocalRandom.current().nextLong(LOWEST_MAX.toMillis()));
+        this.nanoClock = nanoClock;
+    }
+
+    synchronized Attempt beginAttempt() {
+        long now = nanoClock.getAsLong();
+        if (firstAttemptAt == null) {
+            firstAttemptAt = now;
+        }
+        Duration halfOfOutage = Duration.ofNanos(now - firstAttemptAt).dividedBy(2);
+        return new Attempt(nanoClock, now, wasRefused || halfOfOutage.compareTo(max) > 0 ? max : halfOfOutage);
+    }
+
+    synchronized void recordRefusal() {
+        wasRefused = true;
+    }
+
+    synchronized void recordResponse() {
+        firstAttemptAt = null;
+        wasRefused = false;
+    }
+}

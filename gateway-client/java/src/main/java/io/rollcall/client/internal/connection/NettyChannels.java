@@ -1,0 +1,120 @@
+package io.rollcall.client.internal.connection;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ReflectiveChannelFactory;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds gRPC channels whose TLS handshakes may take longer than Netty's 10 s. grpc-netty 1.83 has no setting for that.
+ * It accepts a factory for the sockets, but only together with event loops that the caller owns. All channels share
+ * these loops, whose daemon threads end shortly after the last channel has terminated. Thread-safe.
+ */
+public final class NettyChannels {
+    private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    /** Follows Netty if that is relocated. */
+    private static final String PACKAGE = Channel.class.getPackageName();
+
+    /** gRPC sets epoll's socket options whenever an application has that optional library. */
+    private static final boolean HAS_EPOLL = hasEpoll();
+
+    private static final ChannelFactory<Channel> SOCKETS = new ReflectiveChannelFactory<>(
+            HAS_EPOLL ? epollClass("EpollSocketChannel").asSubclass(Channel.class) : NioSocketChannel.class);
+
+    private static final List<ManagedChannel> channels = new ArrayList<>();
+    private static @Nullable EventLoopGroup eventLoops;
+
+    private NettyChannels() {}
+
+    static synchronized ManagedChannel build(NettyChannelBuilder builder, Supplier<Duration> handshakeTimeout) {
+        if (eventLoops == null) {
+            eventLoops = newEventLoops();
+            long interval = IDLE_CHECK_INTERVAL.toMillis();
+            eventLoops.scheduleWithFixedDelay(NettyChannels::stopIfUnused, interval, interval, TimeUnit.MILLISECONDS);
+        }
+        ManagedChannel channel = builder.eventLoopGroup(eventLoops)
+                .channelFactory(() -> newSocket(handshakeTimeout.get()))
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+
+    private static boolean hasEpoll() {
+        try {
+            return (Boolean) epollClass("Epoll").getMethod("isAvailable").invoke(null);
+        } catch (TypeNotPresentException | ReflectiveOperationException missing) {
+            return false;
+        }
+    }
+
+    private static Class<?> epollClass(String name) {
+        try {
+            return Class.forName(PACKAGE + ".epoll." + name);
+        } catch (ClassNotFoundException e) {
+            throw new TypeNotPresentException(name, e);
+        }
+    }
+
+    @SuppressWarnings("deprecation") // The successor of NioEventLoopGroup is missing if an application uses Netty 4.1.
+    private static EventLoopGroup newEventLoops() {
+        ThreadFactory threads = new DefaultThreadFactory("rollcall-network", true);
+        try {
+            return HAS_EPOLL
+                    ? (EventLoopGroup) epollClass("EpollEventLoopGroup")
+                            .getConstructor(ThreadFactory.class)
+                            .newInstance(threads)
+                    : new NioEventLoopGroup(threads);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot create Netty's event loops", e);
+        }
+    }
+
+    /** gRPC adds the TLS handler later. That handler reads its timeout just after it has written the ClientHello. */
+    private static Channel newSocket(Duration handshakeTimeout) {
+        Channel socket = SOCKETS.newChannel();
+        socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
+                context.write(data, promise);
+                SslHandler tls = context.pipeline().get(SslHandler.class);
+                if (tls != null) {
+                    tls.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
+                    context.pipeline().remove(this);
+                }
+            }
+        });
+        return socket;
+    }
+
+    private static synchronized void stopIfUnused() {
+        channels.removeIf(ManagedChannel::isTerminated);
+        if (channels.isEmpty()) {
+            stop();
+        }
+    }
+
+    /** Closes the connections of all clients in this JVM, without waiting. */
+    public static synchronized void stop() {
+        if (eventLoops != null) {
+            eventLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            eventLoops = null;
+        }
+    }
+}
