@@ -26,16 +26,23 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Serves the route of {@code rollcall namespace apply}, which creates or updates a namespace of either kind. */
 public record ApplyApi(AuditedActions actions) {
+
+    private static final int LARGE_BODY_BYTES = 256 << 10;
+
+    /** Applying a definition with a large CRL briefly needs many times its size, outside the memory budget. */
+    private static final Lock LARGE_BODIES = new ReentrantLock(true);
 
     record Reply(String name, String result, List<String> changes) {}
 
     public void register(RoutesConfig routes) {
         routes.put("/api/v1/namespaces/{name}", ctx -> {
             try {
-                Result result = apply(ctx, ctx.pathParam("name"));
+                Result result = applyInTurn(ctx, ctx.pathParam("name"));
                 String update = result.changes().isEmpty() ? "unchanged" : "updated";
                 ctx.json(new Reply(ctx.pathParam("name"), result.isNew() ? "created" : update, result.changes()));
             } catch (ConfigException e) {
@@ -47,8 +54,20 @@ public record ApplyApi(AuditedActions actions) {
         });
     }
 
-    private Result apply(Context ctx, String name) throws IOException, ChangeRefusedException {
+    private Result applyInTurn(Context ctx, String name) throws IOException, ChangeRefusedException {
         actions.requireGatewayAdministrator(ctx, "apply namespaces");
+        if (ctx.bodyAsBytes().length < LARGE_BODY_BYTES) {
+            return apply(ctx, name);
+        }
+        LARGE_BODIES.lock();
+        try {
+            return apply(ctx, name);
+        } finally {
+            LARGE_BODIES.unlock();
+        }
+    }
+
+    private Result apply(Context ctx, String name) throws IOException, ChangeRefusedException {
         // A misspelled parameter must not turn a dry run into a change.
         ctx.queryParamMap().forEach((key, values) -> {
             if (!key.matches("dry_run|trust_only") || !String.join(",", values).matches("true|false")) {

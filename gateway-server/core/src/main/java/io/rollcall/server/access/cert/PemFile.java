@@ -17,7 +17,7 @@ import java.util.List;
 public final class PemFile {
     // One thread parses the files of all tenants, so their sizes are limited (I4).
     private static final int MAX_BYTES = 1 << 20;
-    private static final int MAX_CRL_BYTES = 4 << 20; // about 80,000 entries in PEM
+    static final int MAX_CRL_BYTES = 4 << 20; // about 80,000 entries in PEM
 
     private PemFile() {}
 

@@ -3,6 +3,7 @@ package io.rollcall.server.access.cert;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import io.rollcall.server.base.system.InputFile;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
@@ -50,6 +51,7 @@ public record RevocationList(
     static final RevocationList NONE =
             new RevocationList("", List.of(), List.of(), Map.of(), Map.of(), Optional.empty());
 
+    private static final int LARGE_FILE_BYTES = 256 << 10;
     private static final int MAX_CRLS = TrustBundle.MAX_CAS;
     private static final int MAX_ISSUER_BYTES = 2048; // A parsed name is far larger than the budget assumes for a CRL.
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
@@ -67,14 +69,24 @@ public record RevocationList(
     }
 
     /**
-     * Loads and validates the CRLs in a file. Only one file is parsed at a time, because that can take 80 MiB of heap.
+     * Loads and validates the CRLs in a file. Only one large file is parsed at a time, because that can take 80 MiB.
      *
      * @param purpose a description of the file for error messages, such as "revocation list of alpha" for namespace
      *     alpha
      * @throws IllegalArgumentException if the file exceeds a limit or contains an invalid CRL. The message identifies
      *     the CRL.
      */
-    static synchronized RevocationList load(String purpose, InputFile file, TrustBundle bundle, Instant now) {
+    static RevocationList load(String purpose, InputFile file, TrustBundle bundle, Instant now) {
+        if (file.read(purpose, PemFile.MAX_CRL_BYTES).length < LARGE_FILE_BYTES) {
+            return parse(purpose, file, bundle, now);
+        }
+        synchronized (RevocationList.class) {
+            ThreadHeartbeat.reportProgress();
+            return parse(purpose, file, bundle, now);
+        }
+    }
+
+    private static RevocationList parse(String purpose, InputFile file, TrustBundle bundle, Instant now) {
         String source = purpose + ": " + file;
         List<X509CRL> all = PemFile.revocationLists(purpose, file);
         if (all.size() > MAX_CRLS) {

@@ -58,7 +58,6 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** The result of a request that has succeeded. */
     public static final String ISSUED = "issued";
 
-
     private static final long PRUNE_INTERVAL_SECONDS = 10;
 
     private final EnrollmentState state;

@@ -219,11 +219,12 @@ public final class NamespaceEditor {
 
     private void store(NamespaceName name, Draft draft, List<Change> conditions)
             throws IOException, ChangeRefusedException {
+        List<String> changes = draft.next().changesSince(draft.previous());
         try {
             records.putIfRoom(draft.previous(), draft.next(), draft.chunks(), conditions);
-            served.clearRefusal(name);
+            served.clearRefusal(name, changes);
         } catch (ChangeRefusedException noRoom) {
-            served.reportRefusal(name);
+            served.reportRefusal(name, changes);
             throw noRoom;
         }
     }

@@ -33,6 +33,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,8 +65,10 @@ public final class ServedNamespaces {
     private final Alarms alarms;
     private final Clock clock;
     private final Map<String, Applied> applied = new ConcurrentHashMap<>();
-    private final Set<String> failing = new HashSet<>();
-    private final Set<NamespaceName> refused = new HashSet<>();
+    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+    /** The keys of each namespace's definition that could not be changed for lack of memory. */
+    private final Map<NamespaceName, List<String>> refused = new HashMap<>();
     /** The namespaces that can change without a new record, because they are failing, deferred or rotating a CA. */
     private final Set<NamespaceName> unsettled = new HashSet<>();
 
@@ -113,7 +116,7 @@ public final class ServedNamespaces {
     }
 
     /** Applies all changes since the last call. May block while it parses a large CRL or reads its chunks. */
-    public synchronized void update() {
+    public void update() {
         Set<String> names = new TreeSet<>(Sets.union(applied.keySet(), failing));
         records.all().forEach(record -> names.add(record.name()));
         names.forEach(name -> update(new NamespaceName(name)));
@@ -171,7 +174,7 @@ public final class ServedNamespaces {
             loader.policies().put(policy(name, issued, wanted));
         } else if (!wanted.hasSameExternalTrust(before)) {
             loader.apply(wanted.config().identity(), records.load(name, Objects.requireNonNull(record.external())));
-            clearRefusal(name);
+            clearRefusal(name, record.changesSince(before == null ? null : before.namespace()));
             log.atInfo().addKeyValue("namespace", name).log("{}: loaded the trust bundle, CRL and signing keys", name);
         }
         applied.put(name.value(), wanted);
@@ -182,10 +185,10 @@ public final class ServedNamespaces {
         }
     }
 
-    /** Raises an alarm until trust is applied again, because a job that uploads CRLs may ignore their refusal. */
-    synchronized void reportRefusal(NamespaceName name) {
+    /** Raises an alarm, because a job that uploads CRLs may ignore their refusal. */
+    synchronized void reportRefusal(NamespaceName name, List<String> changes) {
         if (applied.containsKey(name.value())) {
-            refused.add(name);
+            refused.merge(name, changes, (earlier, later) -> earlier.contains(ExternalTrust.CRL) ? earlier : later);
             AlarmText text = NamespaceImport.alarmText(true);
             alarms.raise(
                     Subject.of(AlarmType.TRUST_POLICY, name),
@@ -195,8 +198,16 @@ public final class ServedNamespaces {
         }
     }
 
-    synchronized void clearRefusal(NamespaceName name) {
-        if (refused.remove(name)) {
+    /** The revocations of a refused CRL are missing until another CRL is accepted. */
+    synchronized void clearRefusal(NamespaceName name, List<String> accepted) {
+        if (accepted.contains(ExternalTrust.CRL)
+                || !refused.getOrDefault(name, List.of()).contains(ExternalTrust.CRL)) {
+            clearRefusal(name);
+        }
+    }
+
+    private void clearRefusal(NamespaceName name) {
+        if (refused.remove(name) != null) {
             alarms.clear(Subject.of(AlarmType.TRUST_POLICY, name));
         }
     }
@@ -253,7 +264,7 @@ public final class ServedNamespaces {
                 new KeySetReader(ExternalTrust.DEFAULT_RSA_ALGORITHM).parse("signing keys of " + name, jwks));
     }
 
-    private void checkMasterKey(GatewayConfig current) {
+    private synchronized void checkMasterKey(GatewayConfig current) {
         String names = undecryptable.stream().limit(5).collect(Collectors.joining(", "))
                 + (undecryptable.size() > 5 ? " and others" : "");
         alarms.raiseIf(

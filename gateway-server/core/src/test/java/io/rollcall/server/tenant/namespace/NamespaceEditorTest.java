@@ -317,7 +317,8 @@ class NamespaceEditorTest {
     @ValueSource(strings = {"crl", "trust-bundle", "jwks"})
     void i4_aFileWithoutRoom_isRefused_andRaisesAnAlarm(String file) {
         TestNamespaces gateway = start();
-        apply(gateway, TestCrls.numbered(ca, 1, node));
+        String active = TestCrls.numbered(ca, 1, node);
+        apply(gateway, active);
         String stored = store.rows.toString();
         Runnable release = exhaust(gateway);
         UnaryOperator<String> padding = key -> "\n".repeat(key.equals(file) ? 100_000 : 0);
@@ -336,6 +337,8 @@ class NamespaceEditorTest {
         assertThat(alarms.all()).singleElement().asString().contains("TRUST_POLICY", "memory budget");
 
         release.run();
+        apply(gateway, active);
+        assertThat(alarms.all()).as("after a change that keeps the earlier CRL").hasSize(1);
         apply(gateway, crl);
         assertThat(alarms.all()).isEmpty();
     }
