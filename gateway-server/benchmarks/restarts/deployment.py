@@ -60,7 +60,7 @@ class Process(subprocess.Popen):
         return time.clock_gettime(~self.pid << 3 | 2)  # The clock ID that clock_getcpuclockid(3) would return.
 
     def limit_cpu(self, share):
-        """Stops the process when it has used its share of a period. Unlike a control group, this needs no privileges."""
+        """Stops the process after its share of each period. Unlike a control group, this needs no privileges."""
 
         def throttle():
             os.sched_setaffinity(0, [GATEWAY_CORE])  # On the nodes' busy cores, this thread would wake up late.
