@@ -23,7 +23,8 @@ LOOSER = 1.6
 SETTLING_TIME, STEADY_TIME, LONG_OUTAGE, TIMEOUT = 45, 20, 600, 300
 
 JAVA = [("java", range(NODES))]
-MIXED = [("python", range(200)), ("legacy", range(200, 400)), ("java", range(400, NODES))]
+# Hundreds of threads in one interpreter would starve each other, and any Java nodes on their core.
+MIXED = [*(("python", range(first, first + 50)) for first in range(0, 200, 50)), ("legacy", range(200, 400))]
 
 Result = collections.namedtuple("Result", "seconds cpu_seconds")
 
@@ -38,6 +39,7 @@ class Run:
 
     def __init__(self, deployment, fleets):
         self._deployment = deployment
+        self._size = sum(len(numbers) for _, numbers in fleets)
         self._gateways = deployment.start_gateways()
         self._fleets = [deployment.start_fleet(kind, numbers) for kind, numbers in fleets]
         if self._await_nodes(time.monotonic_ns()):
@@ -49,7 +51,7 @@ class Run:
         before = self._cpu_seconds()
         time.sleep(STEADY_TIME)
         steady = (self._cpu_seconds() - before) / STEADY_TIME
-        print(f"{self._deployment.directory.name}: {NODES} nodes use {steady:.1%} of a core", flush=True)
+        print(f"{self._deployment.directory.name}: {self._size} nodes use {steady:.1%} of a core", flush=True)
         return steady / UTILIZATION
 
     def restart(self, limit, outage=0):
@@ -78,7 +80,7 @@ class Run:
         start, cpu = time.monotonic(), self._cpu_seconds()
         missing = self._await_nodes(since)
         result = Result(time.monotonic() - start, self._cpu_seconds() - cpu)
-        connections = (accepted_connections() - accepted) / NODES
+        connections = (accepted_connections() - accepted) / self._size
         time.sleep(SETTLING_TIME)  # Late renewals count too, and missed checks must not carry over to the next restart.
         expired = sum(fleet.count(since)[1] for fleet in self._fleets)
         renewed = len(self._deployment.certificates() - certificates)
@@ -95,7 +97,7 @@ class Run:
         """Returns the number of nodes that are not back at the timeout."""
         deadline = time.monotonic() + TIMEOUT
         while True:
-            missing = NODES - sum(fleet.count(since)[0] for fleet in self._fleets)
+            missing = self._size - sum(fleet.count(since)[0] for fleet in self._fleets)
             if not missing or time.monotonic() > deadline:
                 return missing
             time.sleep(0.25)
@@ -133,10 +135,10 @@ def summarize(ratios):
 def outages(directory, checkouts):
     with Deployment(checkouts[0], directory / "java-nodes") as deployment:
         run = Run(deployment, JAVA)
-        limit = run.choose_limit()
-        run.restart(limit, LONG_OUTAGE)
+        run.restart(run.choose_limit(), LONG_OUTAGE)
     with Deployment(checkouts[0], directory / "mixed-nodes") as deployment:
-        Run(deployment, MIXED).restart(limit)
+        run = Run(deployment, MIXED)
+        run.restart(run.choose_limit())
     with Deployment(checkouts[0], directory / "three-gateways", gateways=3) as deployment:
         run = Run(deployment, JAVA)
         run.fail_over(run.choose_limit())
