@@ -24,21 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In all methods, {@code incarnationNumber} is the value from the request, or 0 if the request had none. This class
  * is thread-safe and never blocks.
+ *
+ * @param deferredExecutor completes the futures of {@link #renew} whose outcome was not known immediately
  */
-public final class LeaseRenewer {
-    private final Leases leases;
-    private final RemoteLeases remoteLeases;
-    private final Executor deferredExecutor;
+public record LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor deferredExecutor) {
 
     /** A successful renewal of a session's lease, and the time of the heartbeat on this gateway's monotonic clock. */
     public record Renewal(RenewableSession session, long at) {}
-
-    /** @param deferredExecutor completes the futures of {@link #renew} whose outcome was not known immediately */
-    public LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor deferredExecutor) {
-        this.leases = leases;
-        this.remoteLeases = remoteLeases;
-        this.deferredExecutor = deferredExecutor;
-    }
 
     /** Returns the current time in nanoseconds, on the monotonic clock that the leases use. */
     public long now() {
