@@ -20,15 +20,18 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Creates managed namespaces, and rotates their CAs. Thread-safe. */
-public final class ManagedNamespaces {
+/**
+ * Creates managed namespaces, and rotates their CAs. Thread-safe.
+ *
+ * @param authorities empty if the gateway has no master key
+ */
+public record ManagedNamespaces(
+        Namespaces records,
+        Optional<Authorities> authorities,
+        Supplier<String> trustDomain,
+        SecureRandom random,
+        Clock clock) {
     private static final int MAX_TRUSTED_CAS = 4;
-
-    private final Namespaces records;
-    private final Optional<Authorities> authorities;
-    private final Supplier<String> trustDomain;
-    private final SecureRandom random;
-    private final Clock clock;
 
     /** Decides whether anything other than a managed namespace uses a name. */
     @FunctionalInterface
@@ -39,27 +42,6 @@ public final class ManagedNamespaces {
          * @throws ChangeRefusedException if the name is in use
          */
         List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException;
-    }
-
-    /**
-     * @param authorities empty if the gateway has no master key
-     */
-    public ManagedNamespaces(
-            Namespaces records,
-            Optional<Authorities> authorities,
-            Supplier<String> trustDomain,
-            SecureRandom random,
-            Clock clock) {
-        this.authorities = authorities;
-        this.trustDomain = trustDomain;
-        this.random = random;
-        this.clock = clock;
-        this.records = records;
-    }
-
-    /** Returns the records of all namespaces, including those with external trust. */
-    public Namespaces records() {
-        return records;
     }
 
     public Optional<ManagedNamespace> find(String name) {
