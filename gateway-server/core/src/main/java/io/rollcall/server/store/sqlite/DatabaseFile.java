@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
  * An SQLite database file. Inspects the file's 100-byte header (<a
  * href="https://www.sqlite.org/fileformat2.html#the_database_header">SQLite file format §1.3</a>) before SQLite opens
  * and possibly modifies the file.
+ *
+ * @param recoveryAdvice the instructions for the operator that are included in the error message if the file is
+ *     corrupt or missing
  */
-final class DatabaseFile {
+record DatabaseFile(Path path, String recoveryAdvice) {
     /** The application id in the header of a store that a gateway has opened: "Roll" in ASCII. */
     static final int LIVE = 0x526F6C6C;
 
@@ -33,9 +36,6 @@ final class DatabaseFile {
     private static final int APPLICATION_ID_OFFSET = 68;
     private static final int HEADER_BYTES = 100;
 
-    private final Path path;
-    private final String recoveryAdvice;
-
     DatabaseFile(Path path) {
         this(
                 path,
@@ -44,15 +44,6 @@ final class DatabaseFile {
                         + " bootstrapped again, create an empty file named " + SqliteStore.FILE
                         + DatabaseCreation.SUFFIX
                         + " in the data directory");
-    }
-
-    /**
-     * @param recoveryAdvice the instructions for the operator that are included in the error message if the file is
-     *     corrupt or missing
-     */
-    DatabaseFile(Path path, String recoveryAdvice) {
-        this.path = path;
-        this.recoveryAdvice = recoveryAdvice;
     }
 
     /** Returns the registry's database in a gateway's data directory. */
@@ -76,10 +67,6 @@ final class DatabaseFile {
             Queries.execute(open, "INSERT OR REPLACE INTO registry (one, id) VALUES (1, ?)", registryId);
             Queries.execute(open, "PRAGMA application_id = " + applicationId);
         });
-    }
-
-    Path path() {
-        return path;
     }
 
     /**
