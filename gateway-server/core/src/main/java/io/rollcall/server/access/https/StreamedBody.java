@@ -20,23 +20,13 @@ import org.eclipse.jetty.util.Callback;
  * A response body that is generated while the client reads it. Each chunk is generated only after the previous chunk
  * has been sent, so a client that stops reading holds one chunk and no thread.
  */
-public final class StreamedBody {
+public record StreamedBody(Iterator<String> pieces, long retainedBytes, boolean isCompressed) {
     static final String ATTRIBUTE = "rollcall.streamedBody";
 
     private static final int CHUNK_BYTES = 32 << 10;
 
     /** The approximate memory of a chunk and of a compressor. Streaming a body that is smaller would save nothing. */
     private static final int OVERHEAD_BYTES = 384 << 10;
-
-    private final Iterator<String> pieces;
-    private final long retainedBytes;
-    private final boolean isCompressed;
-
-    private StreamedBody(Iterator<String> pieces, long retainedBytes, boolean isCompressed) {
-        this.pieces = pieces;
-        this.retainedBytes = retainedBytes;
-        this.isCompressed = isCompressed;
-    }
 
     /**
      * Responds to an authenticated request with the concatenation of {@code pieces}, in UTF-8.
@@ -53,10 +43,6 @@ public final class StreamedBody {
         String accepted = ctx.header(Header.ACCEPT_ENCODING);
         boolean isCompressed = accepted != null && accepted.contains("gzip");
         ctx.attribute(ATTRIBUTE, new StreamedBody(pieces.iterator(), dataBytes + OVERHEAD_BYTES, isCompressed));
-    }
-
-    long retainedBytes() {
-        return retainedBytes;
     }
 
     /** Starts sending the body. The chunks are generated on {@code executor}. */
