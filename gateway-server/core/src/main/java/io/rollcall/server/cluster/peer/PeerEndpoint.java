@@ -19,18 +19,17 @@ final class PeerEndpoint implements AutoCloseable {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final String host;
-    private final int port;
     private final SocketTracker sockets;
     private final Server server;
 
     /**
-     * Creates an endpoint that is not yet listening.
+     * Starts listening.
      *
      * @param port the port to listen on, or 0 for any free port
      * @param sockets tracks the accepted sockets; closing this endpoint also closes the tracker
      * @param connectionFilter the filter that is notified of each connection after its handshake
      * @param interceptors the interceptors for all services, outermost first
+     * @throws IllegalArgumentException if the address cannot be bound
      */
     PeerEndpoint(
             String host,
@@ -40,24 +39,13 @@ final class PeerEndpoint implements AutoCloseable {
             ServerTransportFilter connectionFilter,
             List<ServerInterceptor> interceptors,
             List<ServerServiceDefinition> services) {
-        this.host = host;
-        this.port = port;
         this.sockets = sockets;
         NettyServerBuilder builder = sockets.serverBuilder(host, port)
                 .sslContext(tls.serverContext())
                 .handshakeTimeout(HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMessageSize(PeerPortTls.MAX_MESSAGE_BYTES);
         this.server = GrpcServers.build(builder, connectionFilter, interceptors, services);
-    }
-
-    /**
-     * Starts listening.
-     *
-     * @throws IllegalArgumentException if the address cannot be bound
-     */
-    PeerEndpoint start() {
         GrpcServers.start(server, host, port, "--peer-port");
-        return this;
     }
 
     /** Returns the bound port. */

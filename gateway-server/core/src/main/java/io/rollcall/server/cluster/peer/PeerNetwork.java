@@ -114,7 +114,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
         List<ServerInterceptor> all =
                 Stream.concat(interceptors.stream(), Stream.of(idCheck)).toList();
         endpoint = new PeerEndpoint(host, port, tls, sockets, authentication, all, services);
-        directory.advertisePeerPort(endpoint.start().port(), tls.id());
+        directory.advertisePeerPort(endpoint.port(), tls.id());
     }
 
     /** Closes the links to revoked or hung peers, and reports them. Call this method several times per second. */

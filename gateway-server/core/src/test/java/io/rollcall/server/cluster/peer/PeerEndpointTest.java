@@ -109,22 +109,21 @@ class PeerEndpointTest {
         PeerInterceptor gateways = new PeerInterceptor(trust, registeredGateways::contains, listener);
         registeredGateways.add(DEV);
         endpoint = new PeerEndpoint(
-                        "localhost",
-                        0,
-                        tls,
-                        SocketTracker.forPeers(listener, System::nanoTime),
+                "localhost",
+                0,
+                tls,
+                SocketTracker.forPeers(listener, System::nanoTime),
+                gateways,
+                List.of(
+                        new RefusalInterceptor(
+                                RandomGenerator.getDefault(),
+                                new RefusalThrottle(connection -> "", System::nanoTime, timer),
+                                RefusalListener.NOOP,
+                                ReplyBudget.UNLIMITED),
                         gateways,
-                        List.of(
-                                new RefusalInterceptor(
-                                        RandomGenerator.getDefault(),
-                                        new RefusalThrottle(connection -> "", System::nanoTime, timer),
-                                        RefusalListener.NOOP,
-                                        ReplyBudget.UNLIMITED),
-                                gateways,
-                                new GatewayIdCheck("b")),
-                        List.of(ServerInterceptors.intercept(
-                                new EchoService(), new ForwardedCallerInterceptor((holder, serial) -> false))))
-                .start();
+                        new GatewayIdCheck("b")),
+                List.of(ServerInterceptors.intercept(
+                        new EchoService(), new ForwardedCallerInterceptor((holder, serial) -> false))));
     }
 
     @AfterEach
