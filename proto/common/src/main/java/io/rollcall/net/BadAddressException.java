@@ -4,8 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown when a string cannot be parsed as a {@link Host}, a {@link HostPort} or a {@link Network}. */
 public final class BadAddressException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1;
-
     private final String expected;
 
     BadAddressException(String text, String expected) {

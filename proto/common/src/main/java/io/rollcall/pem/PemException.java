@@ -5,8 +5,6 @@ package io.rollcall.pem;
  * contains no private key".
  */
 public final class PemException extends Exception {
-    private static final long serialVersionUID = 1;
-
     PemException(String message) {
         super(message);
     }

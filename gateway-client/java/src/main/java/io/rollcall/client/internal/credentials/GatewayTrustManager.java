@@ -33,8 +33,6 @@ public final class GatewayTrustManager extends X509ExtendedTrustManager {
 
     /** Thrown when the gateway's certificate does not chain to a trusted CA. */
     public static final class UntrustedException extends CertificateException {
-        private static final long serialVersionUID = 1;
-
         private final String issuer;
 
         private UntrustedException(String issuer, CertificateException cause) {
@@ -52,8 +50,6 @@ public final class GatewayTrustManager extends X509ExtendedTrustManager {
      * machines set their clock only after they have booted.
      */
     public static final class ValidityException extends CertificateException {
-        private static final long serialVersionUID = 1;
-
         private ValidityException(String problem, CertificateException cause) {
             super(
                     "presented a certificate that " + problem

@@ -45,8 +45,6 @@ final class HttpsCall {
 
     /** Thrown when a trusted CA issued the server's certificate, but not for the host in the address. */
     static final class WrongHostNameException extends IOException {
-        private static final long serialVersionUID = 1;
-
         WrongHostNameException(IOException cause) {
             super(cause);
         }

@@ -29,8 +29,6 @@ public final class ViewAssembler {
      * Thrown when a message in the watch stream is missing or out of sequence. The watch then requests a new snapshot.
      */
     public static final class GapException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         GapException(String message) {
             super(message, null, false, false);
         }

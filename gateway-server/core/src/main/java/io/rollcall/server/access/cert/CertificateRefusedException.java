@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * receives only a TLS alert.
  */
 public final class CertificateRefusedException extends CertificateException {
-    private static final long serialVersionUID = 1;
-
     private final Reason reason;
     private final transient @Nullable PresentedCertificate presented;
 

@@ -56,7 +56,6 @@ public final class SignatureProviders {
      * engine keeps the native memory of an abandoned handshake until a garbage collection.
      */
     private static final class CertificateSignatureProvider extends Provider {
-        private static final long serialVersionUID = 1;
         static final String NAME = "RollcallSignatures";
 
         /**

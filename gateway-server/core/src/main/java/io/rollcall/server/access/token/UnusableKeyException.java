@@ -7,8 +7,6 @@ import io.rollcall.server.access.token.IgnoredKeys.Cause;
  * only records the message and continues with the next key.
  */
 final class UnusableKeyException extends Exception {
-    private static final long serialVersionUID = 1;
-
     private final Cause category;
 
     /** @param message an explanation that contains no key material */

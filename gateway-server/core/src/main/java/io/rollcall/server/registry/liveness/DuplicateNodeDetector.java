@@ -64,8 +64,6 @@ public final class DuplicateNodeDetector implements RegistryListener {
 
     /** The recently changed nodes of one namespace, least recently changed first. */
     private static final class TrackedNodes extends LinkedHashMap<NodeId, DuplicateEvidence> {
-        private static final long serialVersionUID = 1;
-
         TrackedNodes() {
             super(16, 0.75f, true);
         }
