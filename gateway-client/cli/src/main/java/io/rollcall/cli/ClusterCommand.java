@@ -3,8 +3,6 @@ package io.rollcall.cli;
 import io.rollcall.text.Consequences;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** The subcommands of {@code rollcall cluster}. */
 @Command(
@@ -28,12 +26,7 @@ final class ClusterCommand {
                 "Use this command if a wrong term blocks the real leader's reports. First stop or revoke the node that reported that term."
             },
             footer = "  rollcall cluster clear-leader alpha --reason 'wrong term'")
-    static final class ClearLeader extends NamespacedCommand {
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
-        private String reason = DEFAULT_REASON;
-
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
+    static final class ClearLeader extends NamespacedCommand.Destructive {
 
         @Override
         void run(AdminClient api) {

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.text.Consequences;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Implements {@code rollcall namespace delete}. */
 @Command(
@@ -18,12 +16,7 @@ import picocli.CommandLine.Option;
             "  rollcall namespace delete alpha",
             "  rollcall namespace delete alpha --yes --reason 'project ended'"
         })
-final class DeleteNamespaceCommand extends NamespacedCommand {
-    @Mixin
-    private Confirmation confirmation = new Confirmation();
-
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
-    private String reason = DEFAULT_REASON;
+final class DeleteNamespaceCommand extends NamespacedCommand.Destructive {
 
     @Override
     void run(AdminClient api) {

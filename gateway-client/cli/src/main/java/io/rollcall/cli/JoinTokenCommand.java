@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -144,18 +143,12 @@ final class JoinTokenCommand {
             name = "revoke",
             description = "Revokes a join token. The nodes that it has enrolled are not affected.",
             footer = "  rollcall join-token revoke alpha ID --reason 'posted in a chat'")
-    static final class Revoke extends NamespacedCommand {
+    static final class Revoke extends NamespacedCommand.Destructive {
         /** A whole token is longer than this, because it contains the hash of a CA. */
         private static final int MAX_ID_LENGTH = 40;
 
         @Parameters(index = "1", paramLabel = "ID", description = "ID of the join token, or the whole token.")
         private String token = "";
-
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
-        private String reason = DEFAULT_REASON;
-
-        @Mixin
-        private Confirmation confirmation = new Confirmation();
 
         @Override
         void run(AdminClient api) {

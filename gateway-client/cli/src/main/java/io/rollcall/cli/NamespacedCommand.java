@@ -2,6 +2,8 @@ package io.rollcall.cli;
 
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** An administration command whose first argument is a namespace. */
@@ -26,5 +28,14 @@ abstract class NamespacedCommand extends AdminCommand {
             throw new IllegalArgumentException("'" + text + "' is not a valid name or id");
         }
         return text;
+    }
+
+    /** A command whose change must be confirmed, and is audited with a reason. */
+    abstract static class Destructive extends NamespacedCommand {
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
+        String reason = DEFAULT_REASON;
+
+        @Mixin
+        Confirmation confirmation = new Confirmation();
     }
 }
