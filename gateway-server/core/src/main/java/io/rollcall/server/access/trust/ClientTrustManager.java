@@ -7,10 +7,10 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.access.cert.CertificateRefusedException;
 import io.rollcall.server.access.cert.ChainTrustManager;
-import io.rollcall.server.access.cert.ChainValidator;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
 import io.rollcall.server.access.cert.LeafValidator;
 import io.rollcall.server.access.cert.PresentedCertificate;
+import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.cert.ValidPath;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.SpiffeId;
@@ -104,7 +104,7 @@ public final class ClientTrustManager extends ChainTrustManager {
 
     private Validation validateChain(X509Certificate[] chain, @Nullable ValidPath previous)
             throws CertificateException {
-        ChainValidator.requireLength(chain);
+        TrustMaterial.requireLength(chain);
         Instant now = clock.instant();
         HashCode chainHash = hash(chain);
         Validation cached = cache.getIfPresent(chainHash);

@@ -2,7 +2,6 @@ package io.rollcall.server.cluster.peer;
 
 import io.rollcall.server.access.cert.CertificateRefusedException;
 import io.rollcall.server.access.cert.ChainTrustManager;
-import io.rollcall.server.access.cert.ChainValidator;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
 import io.rollcall.server.access.cert.LeafValidator;
 import io.rollcall.server.access.cert.TrustMaterial;
@@ -136,7 +135,7 @@ public final class PeerTrust {
         if (chain.length == 0) {
             throw new CertificateRefusedException(Reason.CERTIFICATE_MISSING, "the peer presented no certificate");
         }
-        ChainValidator.requireLength(chain);
+        TrustMaterial.requireLength(chain);
         String uri = LeafValidator.uri(chain[0]);
         Matcher parts = ID.matcher(uri);
         if (!parts.matches() || !parts.group(1).equals(trustDomain)) {
