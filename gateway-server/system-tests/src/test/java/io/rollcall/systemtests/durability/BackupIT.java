@@ -15,7 +15,6 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.store.audit.AuditExport;
 import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -81,7 +80,7 @@ class BackupIT {
         try (InProcessGateway gateway = gateway("a", "etcd").start()) {
             assertThat(gateway.log()).noneMatch(line -> line.contains("check etcd-prefix"));
             ByteArrayOutputStream old = new ByteArrayOutputStream();
-            AuditExport.write(new AuditSource(dir.resolve("a/data/registry.db")), "", Instant.EPOCH, old);
+            new AuditSource(dir.resolve("a/data/registry.db")).export("", Instant.EPOCH, old);
             assertThat(old.toString(StandardCharsets.UTF_8)).contains("alpha/node/5");
         }
 
@@ -136,7 +135,7 @@ class BackupIT {
         assertThat(since.find()).as(report).isTrue();
         assertThat(report).contains("Everything after " + since.group(1) + " is undone");
         ByteArrayOutputStream undone = new ByteArrayOutputStream();
-        AuditExport.write(new AuditSource(dir.resolve("a/data")), "", Instant.parse(since.group(1)), undone);
+        new AuditSource(dir.resolve("a/data")).export("", Instant.parse(since.group(1)), undone);
         assertThat(undone.toString(StandardCharsets.UTF_8))
                 .as("the later block")
                 .contains("alpha/node/5");

@@ -1,6 +1,5 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.server.store.audit.AuditExport;
 import io.rollcall.server.store.audit.AuditSource;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -49,7 +48,7 @@ final class AuditExportCommand extends Subcommand {
     @Override
     void run() throws IOException {
         // out() would ignore a failed write, and the export would continue to the end of the log.
-        AuditExport.write(log, chain, start(), new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+        log.export(chain, start(), new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
     }
 
     private Instant start() {

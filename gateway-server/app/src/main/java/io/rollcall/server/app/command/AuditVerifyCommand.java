@@ -2,7 +2,6 @@ package io.rollcall.server.app.command;
 
 import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.server.store.audit.ChainHead;
-import io.rollcall.server.store.audit.LogVerification;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,7 +50,7 @@ final class AuditVerifyCommand extends Subcommand {
 
     @Override
     void run() throws IOException {
-        Optional<String> failure = LogVerification.run(Objects.requireNonNull(log), parseHead(), out()::println);
+        Optional<String> failure = Objects.requireNonNull(log).verify(parseHead(), out()::println);
         if (failure.isPresent()) {
             throw new CommandFailure(ExitCode.FAILED, failure.get(), null);
         }

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   registry ───────────▶ ChangeAudit ─┐                                          ┌─▶ Events page
  *   identity, refusals ─▶ AccessAudit ─┤                                          ├─▶ AuditStream
- *   xDS clients ────────▶ AccessAudit ─┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExport
- *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ LogVerification
+ *   xDS clients ────────▶ AccessAudit ─┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditSource.export
+ *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ AuditSource.verify
  *   console ───────────────────────────┤                      └─▶ SQLite ──┘
  *   Checkpoints, AuditRetention ───────┘
  * </pre>

@@ -3,12 +3,18 @@ package io.rollcall.server.store.audit;
 import io.rollcall.server.base.system.UserPath;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.text.Printable;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An audit log that a command-line tool reads: a gateway's data directory, a database file, or a file that
@@ -69,5 +75,54 @@ public record AuditSource(Path path) {
             throw new IOException(database + " does not exist; pass the gateway's data directory");
         }
         return database;
+    }
+
+    /**
+     * Writes the original text of the matching records, in order. Text that is not a valid record matches every filter
+     * except a namespace, so that an export does not hide damage.
+     *
+     * @param chain the namespace or other chain to export, or empty for all
+     * @param start the time of the oldest records to export
+     */
+    public void export(String chain, Instant start, OutputStream out) throws IOException {
+        forEach(text -> {
+            boolean matches = AuditRecord.parse(text)
+                    .map(record -> (chain.isEmpty() || record.chain().equals(chain)) && !record.isBefore(start))
+                    .orElse(chain.isEmpty());
+            if (matches) {
+                out.write((Printable.line(text) + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        out.flush();
+    }
+
+    /**
+     * Returns a description of the first fault, or empty if the log is intact.
+     *
+     * @param head a checkpoint that the log must contain, or null to skip that check
+     * @param report receives the description of an intact log, line by line
+     * @throws IOException if the log cannot be read
+     */
+    public Optional<String> verify(@Nullable ChainHead head, Consumer<String> report) throws IOException {
+        ChainVerifier verifier = new ChainVerifier(head);
+        forEach(verifier::accept);
+        Optional<String> fault = verifier.fault();
+        if (fault.isPresent()) {
+            return Optional.of("Audit log verification failed: " + path + ": " + fault.get());
+        }
+        verifier.summaries().forEach(report);
+        report.accept(String.format(
+                Locale.ROOT,
+                "Verified %s: %,d %s, head %s",
+                path,
+                verifier.records(),
+                verifier.records() == 1 ? "record" : "records",
+                verifier.head()));
+        report.accept(
+                head != null
+                        ? "Audit log OK."
+                        : "Audit log OK. To detect truncation too, pass --head with the latest 'audit log: head'"
+                                + " value in the gateway's log.");
+        return Optional.empty();
     }
 }

@@ -186,9 +186,7 @@ class AuditTest {
 
     private static List<String> export(Path source, String chain, String since) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        AuditExport.write(
-                new AuditSource(source),
-                chain,
+        new AuditSource(source).export(chain,
                 since.isEmpty() ? Instant.EPOCH : OffsetDateTime.parse(since).toInstant(),
                 out);
         return out.toString(StandardCharsets.UTF_8).lines().toList();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of verifying an audit log's hash chain. The verification runs in the test JVM and uses the same verifier
- * as {@link LogVerification}. A gateway may be writing to the log at the same time.
+ * as {@link AuditSource#verify}. A gateway may be writing to the log at the same time.
  *
  * @param fault the first mismatch; empty if the log is intact
  */
