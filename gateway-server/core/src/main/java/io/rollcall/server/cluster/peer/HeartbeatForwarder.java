@@ -157,12 +157,10 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     }
 
     private StreamObserver<HeartbeatBatch> open() {
-        StreamObserver<HeartbeatBatch> current = stream;
-        if (current == null) {
-            current = peer.withWaitForReady().heartbeats(this);
-            stream = current;
+        if (stream == null) {
+            stream = peer.withWaitForReady().heartbeats(this);
         }
-        return current;
+        return stream;
     }
 
     @Override
