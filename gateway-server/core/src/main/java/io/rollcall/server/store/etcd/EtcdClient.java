@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * every response. Thread-safe.
  */
 public final class EtcdClient implements Etcd {
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
     // The sum of the next two times is less than CALL_TIMEOUT, so that the survey completes before a failover.
@@ -82,7 +82,7 @@ public final class EtcdClient implements Etcd {
 
     EtcdClient(EtcdAddress address, EtcdEndpoints.Resolver resolver) {
         this.address = address;
-        this.login = address.login().map(file -> new EtcdLogin(file, CALL_TIMEOUT));
+        this.login = address.login().map(EtcdLogin::new);
         this.endpoints = new EtcdEndpoints(address.members(), resolver);
         this.channels = new EtcdChannels(address, endpoints);
         repeat(endpoints::resolve, LOOKUP_INTERVAL);
@@ -174,7 +174,7 @@ public final class EtcdClient implements Etcd {
         }
     }
 
-    private static CallOptions within(Duration timeout) {
+    static CallOptions within(Duration timeout) {
         return CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -12,10 +12,8 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +30,11 @@ final class EtcdLogin {
             EnumSet.of(Status.Code.UNAUTHENTICATED, Status.Code.INVALID_ARGUMENT);
 
     private final Path file;
-    private final Duration timeout;
     private volatile @Nullable String token;
 
     /** @param file contains {@code user:password}, and is read for each login */
-    EtcdLogin(Path file, Duration timeout) {
+    EtcdLogin(Path file) {
         this.file = file;
-        this.timeout = timeout;
     }
 
     /** Attaches the auth token to the channel. Logs in first if there is no token. */
@@ -81,7 +77,7 @@ final class EtcdLogin {
     }
 
     private String logIn(Channel member) throws EtcdException {
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        CallOptions options = EtcdClient.within(EtcdClient.CALL_TIMEOUT);
         return ClientCalls.blockingUnaryCall(member, AuthGrpc.getAuthenticateMethod(), options, readCredentials())
                 .getToken();
     }
