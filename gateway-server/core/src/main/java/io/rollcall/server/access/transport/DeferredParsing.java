@@ -7,7 +7,6 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.rollcall.server.base.error.Refusal;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -41,13 +40,8 @@ public final class DeferredParsing {
     public static ServerServiceDefinition of(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
         service.getMethods().forEach(method -> methods.add(withRefusingMarshaller(method)));
-        ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
-                        service.getServiceDescriptor().getName())
-                .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
-        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(definition::addMethod);
-        return ServerInterceptors.useMarshalledMessages(definition.build(), BYTES);
+        ServerServiceDefinition refusing = GrpcServers.define(service.getServiceDescriptor(), methods);
+        return ServerInterceptors.useMarshalledMessages(refusing, BYTES);
     }
 
     private static <Q, R> ServerMethodDefinition<Q, R> withRefusingMarshaller(ServerMethodDefinition<Q, R> method) {

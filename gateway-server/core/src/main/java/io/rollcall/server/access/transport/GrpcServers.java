@@ -3,8 +3,10 @@ package io.rollcall.server.access.transport;
 import com.google.common.collect.Lists;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
+import io.grpc.ServiceDescriptor;
 import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.net.HostPort;
 import java.io.IOException;
@@ -66,5 +68,15 @@ public final class GrpcServers {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Defines a service with the name and schema of {@code service}, whose methods may have other marshallers. */
+    public static ServerServiceDefinition define(ServiceDescriptor service, List<ServerMethodDefinition<?, ?>> all) {
+        ServiceDescriptor.Builder descriptor =
+                ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(service.getSchemaDescriptor());
+        all.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
+        all.forEach(definition::addMethod);
+        return definition.build();
     }
 }

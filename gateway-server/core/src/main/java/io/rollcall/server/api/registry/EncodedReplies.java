@@ -5,6 +5,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.rollcall.server.access.transport.GrpcServers;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,11 +37,6 @@ public final class EncodedReplies {
 
     /** Builds the service, with the same name and schema descriptor as the generated service. */
     public ServerServiceDefinition build() {
-        ServiceDescriptor.Builder descriptor =
-                ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(service.getSchemaDescriptor());
-        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(definition::addMethod);
-        return definition.build();
+        return GrpcServers.define(service, methods);
     }
 }
