@@ -33,12 +33,10 @@ final class LazyGzipDecompressor implements Decompressor {
             private @Nullable InputStream decompressed; // Accessed by a single thread.
 
             private InputStream decompressed() throws IOException {
-                InputStream stream = decompressed;
-                if (stream == null) {
-                    stream = new GZIPInputStream(compressed);
-                    decompressed = stream;
+                if (decompressed == null) {
+                    decompressed = new GZIPInputStream(compressed);
                 }
-                return stream;
+                return decompressed;
             }
 
             @Override
@@ -53,8 +51,8 @@ final class LazyGzipDecompressor implements Decompressor {
 
             @Override
             public void close() throws IOException {
-                InputStream stream = decompressed;
-                (stream == null ? compressed : stream).close(); // Closing the gzip stream frees its native memory.
+                // Closing the gzip stream frees its native memory.
+                (decompressed == null ? compressed : decompressed).close();
             }
         };
     }
