@@ -19,7 +19,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,12 +61,8 @@ final class SqliteSession {
         dropBranches = connection.prepareStatement("DELETE FROM branch WHERE namespace = ? AND first < ?");
         sizesOfEntries = connection.prepareStatement(
                 "SELECT revision, octet_length(body) FROM log_entry WHERE namespace = ? ORDER BY revision");
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT name, number FROM namespace")) {
-            while (row.next()) {
-                numbers.put(new NamespaceName(row.getString(1)), row.getInt(2));
-            }
-        }
+        Queries.rows(connection, "SELECT name, number FROM namespace", it -> Map.entry(it.getString(1), it.getInt(2)))
+                .forEach(row -> numbers.put(new NamespaceName(row.getKey()), row.getValue()));
     }
 
     Connection connection() {
