@@ -1,19 +1,16 @@
 package io.rollcall.server.registry;
 
 import java.util.Arrays;
+import java.util.Locale;
 
 /** Specifies whether a namespace is bootstrapped again after its cluster is gone (B4). */
 public enum BootstrapPolicy {
     /** Only an operator's reset ends a confirmed epoch. For clusters that keep their state on disk. */
-    ONCE("once"),
+    ONCE,
     /** A confirmed epoch ends when a node waits to join and no member is running. For in-memory clusters. */
-    WHEN_EMPTY("when-empty");
+    WHEN_EMPTY;
 
-    private final String wireName;
-
-    BootstrapPolicy(String wireName) {
-        this.wireName = wireName;
-    }
+    private final String wireName = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
     /** @throws IllegalArgumentException if no policy has this name */
     public static BootstrapPolicy fromWireName(String wireName) {
