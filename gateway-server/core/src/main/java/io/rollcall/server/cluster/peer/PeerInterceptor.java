@@ -14,6 +14,7 @@ import io.rollcall.server.access.cert.CertificateRefusedException;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusalListener;
 import io.rollcall.server.base.error.RefusedException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -49,12 +50,8 @@ final class PeerInterceptor extends ServerTransportFilter implements ServerInter
     public Attributes transportReady(Attributes transport) {
         SSLSession session = transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         try {
-            X509Certificate[] chain = session == null
-                    ? new X509Certificate[0]
-                    : Arrays.copyOf(
-                            session.getPeerCertificates(),
-                            session.getPeerCertificates().length,
-                            X509Certificate[].class);
+            Certificate[] sent = session == null ? new Certificate[0] : session.getPeerCertificates();
+            X509Certificate[] chain = Arrays.copyOf(sent, sent.length, X509Certificate[].class);
             return transport.toBuilder().set(PEER, trust.identify(chain)).build();
         } catch (CertificateRefusedException | SSLPeerUnverifiedException e) {
             return transport; // Without the PEER attribute, all calls on this connection are refused.
