@@ -98,15 +98,12 @@ final class NamespaceCredentials {
                     causes.remove(node.id());
                     continue;
                 }
-                if (before.node(node.id())
-                        .filter(old -> old.status() == node.status())
-                        .isPresent()) {
+                NodeStatus previous = before.node(node.id()).map(Node::status).orElse(null);
+                if (previous == node.status()) {
                     continue; // A change such as a new timeout is not another lockout.
                 }
                 // The cause is determined when the heartbeats stop. Whatever expires after that is not the cause.
-                if (before.node(node.id())
-                        .filter(old -> old.status() == NodeStatus.ACTIVE)
-                        .isPresent()) {
+                if (previous == NodeStatus.ACTIVE) {
                     Optional<LastRefusal> refusal = refusals.of(name, node.id())
                             .filter(LastRefusal::isLockout)
                             .findFirst();
