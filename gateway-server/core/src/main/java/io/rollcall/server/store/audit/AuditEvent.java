@@ -164,17 +164,10 @@ public final class AuditEvent {
     }
 
     public AuditEvent with(String name, Object value) {
-        if (!isEmpty(value)) {
+        if (!"".equals(value) && !(value instanceof List<?> list && list.isEmpty())) {
             fields.put(name, value instanceof String text ? truncate(text) : value);
         }
         return this;
-    }
-
-    private static boolean isEmpty(Object value) {
-        if (value instanceof String text) {
-            return text.isEmpty();
-        }
-        return value instanceof List<?> list && list.isEmpty();
     }
 
     static String truncate(String text) {
