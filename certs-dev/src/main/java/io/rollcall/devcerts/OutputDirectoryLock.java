@@ -11,7 +11,6 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
@@ -24,21 +23,17 @@ final class OutputDirectoryLock {
      * Ensures that only one thread in this JVM holds the file lock at a time. The file lock makes other processes wait,
      * but a second thread in the same JVM would get an exception instead of waiting.
      */
-    private static final ReentrantLock PROCESS_LOCK = new ReentrantLock();
 
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private OutputDirectoryLock() {}
 
-    static <T> T withLock(Path root, Supplier<T> work) {
-        PROCESS_LOCK.lock();
+    static synchronized <T> T withLock(Path root, Supplier<T> work) {
         try (FileChannel channel = open(root)) {
             channel.lock(); // Closing the channel releases the lock.
             return work.get();
         } catch (IOException e) {
             throw new DevCertsException("Cannot use " + root + " as a directory for certificates (" + e + ")", e);
-        } finally {
-            PROCESS_LOCK.unlock();
         }
     }
 
