@@ -53,9 +53,7 @@ public final class DirectMemory {
      * @param budget the limit in bytes. If {@code -XX:MaxDirectMemorySize} is set, three quarters of it apply instead
      */
     public static void limit(long budget) {
-        if (System.getProperty(REFLECTION_PROPERTY) == null) {
-            System.setProperty(REFLECTION_PROPERTY, "true");
-        }
+        System.getProperties().putIfAbsent(REFLECTION_PROPERTY, "true");
         if (System.getProperty(NETTY_LIMIT_PROPERTY) == null) {
             long limit = JvmMemory.configuredDirectMemory()
                     .map(bytes -> bytes / 4 * NETWORK_QUARTERS)
