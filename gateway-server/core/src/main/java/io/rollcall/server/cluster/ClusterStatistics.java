@@ -8,15 +8,6 @@ import java.util.function.Function;
 /** The figures about this gateway's part in a gateway cluster that are exported as metrics. Thread-safe. */
 public record ClusterStatistics(SlotClaimer slots, Takeovers takeovers, EtcdClient etcd) {
 
-    public int ownedSlots() {
-        return slots.ownedCount();
-    }
-
-    /** Returns the number of slots that this gateway has taken over from other gateways since it started. */
-    public long takeovers(Takeovers.Cause cause) {
-        return takeovers.count(cause);
-    }
-
     /** See {@link EtcdClient#timeRequests}. */
     public void timeEtcdRequests(Function<String, Runnable> timer) {
         etcd.timeRequests(timer);

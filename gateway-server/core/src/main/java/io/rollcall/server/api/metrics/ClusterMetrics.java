@@ -17,13 +17,13 @@ final class ClusterMetrics {
     private ClusterMetrics() {}
 
     static void register(MeterRegistry meters, ClusterStatistics cluster, Freshness freshness) {
-        Gauge.builder("rollcall.cluster.slots.owned", cluster::ownedSlots)
+        Gauge.builder("rollcall.cluster.slots.owned", cluster.slots()::ownedCount)
                 .description("Number of slots (groups of namespaces) that this gateway owns. The sum over all gateways"
                         + " is normally 64. The value is 0 once the gateway has been cut off from etcd for"
                         + " cluster-lease-ttl plus cluster-grace.")
                 .register(meters);
         for (Takeovers.Cause cause : Takeovers.Cause.values()) {
-            FunctionCounter.builder("rollcall.cluster.slot.takeovers", cluster, it -> it.takeovers(cause))
+            FunctionCounter.builder("rollcall.cluster.slot.takeovers", cluster.takeovers(), it -> it.count(cause))
                     .description("Total number of slots taken over, by cause: handover or failover. In a failover, the"
                             + " previous owner lost its etcd lease.")
                     .tag("cause", label(cause))
