@@ -29,14 +29,10 @@ final class NodeCommand {
                 arity = "1..*",
                 paramLabel = "NODE",
                 description = "Up to 100 of: a node id, node/ID, operator/NAME or reader/NAME.")
-        private List<String> nodes = List.of();
+        List<String> nodes = List.of();
 
         @Mixin
-        private NodeChange change = new NodeChange();
-
-        final void send(AdminClient api, String route, String outcome) {
-            change.send(api, output, path(route), nodes, outcome);
-        }
+        NodeChange change = new NodeChange();
     }
 
     @Command(
@@ -51,7 +47,7 @@ final class NodeCommand {
 
         @Override
         void run(AdminClient api) {
-            send(api, "remove-nodes", "removed");
+            change.send(api, output, path("remove-nodes"), nodes, "removed");
         }
     }
 
@@ -71,7 +67,7 @@ final class NodeCommand {
 
         @Override
         void run(AdminClient api) {
-            send(api, "revoke-nodes", "revoked");
+            change.send(api, output, path("revoke-nodes"), nodes, "revoked");
         }
     }
 }
