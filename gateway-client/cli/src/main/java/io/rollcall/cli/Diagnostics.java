@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.client.CredentialsException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Health;
@@ -9,6 +10,8 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
 import io.rollcall.pem.Pem;
@@ -45,6 +48,9 @@ final class Diagnostics implements AutoCloseable {
 
     private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
     private static final List<String> READ_ONLY_REASONS = List.of("NOT_OWNER", "NOT_READY");
+
+    /** A running client or sidecar starts a renewal within this time after it is due. */
+    private static final Duration RENEWAL_TOLERANCE = Duration.ofSeconds(15);
 
     private final Route route;
     private final NodeCredentials files;
@@ -271,5 +277,38 @@ final class Diagnostics implements AutoCloseable {
     @Override
     public void close() {
         client.close();
+    }
+
+    static Finding schedule(EnrollmentState state, boolean isWritable, Instant now) {
+        String enrolled = "enrolled as " + state.identity() + " of namespace " + state.namespace() + "; ";
+        if (state.damage().isPresent()) {
+            return Finding.warning(
+                    "enrollment",
+                    enrolled + "the directory needs a renewal: "
+                            + state.damage().get());
+        }
+        Duration remaining = Duration.between(now, state.renewAt());
+        if (state.isValidAt(now) && !remaining.plus(RENEWAL_TOLERANCE).isNegative()) {
+            return Finding.ok(
+                    "enrollment",
+                    enrolled + "the next renewal is due "
+                            + (remaining.isNegative() ? "now" : "in " + Formats.duration(remaining))
+                            + (isWritable ? "" : ", by another process, because this user cannot write the directory"));
+        }
+        return Finding.warning(
+                "enrollment",
+                enrolled + "the renewal was due at " + state.renewAt() + ", and the credentials "
+                        + (now.isBefore(state.expiresAt()) ? "expire" : "expired") + " at " + state.expiresAt()
+                        + "; they are renewed only while a client or 'rollcall enroll --keep' is running"
+                        + (isWritable ? "" : " as a user who can write the directory"));
+    }
+
+    static Finding renewal(Enrollment enrollment) {
+        try {
+            enrollment.checkRenewal();
+            return Finding.ok("renewal", "the enrollment port is reachable, and the key is still enrolled");
+        } catch (CredentialsException e) {
+            return Finding.failure("renewal", String.valueOf(e.getMessage()));
+        }
     }
 }

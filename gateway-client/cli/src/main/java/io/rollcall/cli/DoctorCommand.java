@@ -49,8 +49,8 @@ final class DoctorCommand extends GatewayCommand {
     private boolean diagnose(Enrollment enrollment) {
         EnrollmentState state = enrollment.state().orElseThrow();
         String addresses = String.join(",", state.enrollAddresses());
-        return print(addresses, EnrollmentDiagnostics.schedule(state, enrollment.isWritable(), Instant.now()))
-                && print(addresses, EnrollmentDiagnostics.renewal(enrollment));
+        return print(addresses, Diagnostics.schedule(state, enrollment.isWritable(), Instant.now()))
+                && print(addresses, Diagnostics.renewal(enrollment));
     }
 
     private boolean diagnose(String target, boolean isEnrolled) {
