@@ -19,15 +19,15 @@ import java.util.function.Supplier;
  * only to their owner.
  */
 final class OutputDirectoryLock {
-    /**
-     * Ensures that only one thread in this JVM holds the file lock at a time. The file lock makes other processes wait,
-     * but a second thread in the same JVM would get an exception instead of waiting.
-     */
 
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private OutputDirectoryLock() {}
 
+    /**
+     * Synchronized, because the file lock makes other processes wait, but a second thread in the same JVM would get an
+     * exception instead of waiting.
+     */
     static synchronized <T> T withLock(Path root, Supplier<T> work) {
         try (FileChannel channel = open(root)) {
             channel.lock(); // Closing the channel releases the lock.
