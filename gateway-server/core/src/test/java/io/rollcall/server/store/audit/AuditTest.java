@@ -186,9 +186,9 @@ class AuditTest {
 
     private static List<String> export(Path source, String chain, String since) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new AuditSource(source).export(chain,
-                since.isEmpty() ? Instant.EPOCH : OffsetDateTime.parse(since).toInstant(),
-                out);
+        Instant start =
+                since.isEmpty() ? Instant.EPOCH : OffsetDateTime.parse(since).toInstant();
+        new AuditSource(source).export(chain, start, out);
         return out.toString(StandardCharsets.UTF_8).lines().toList();
     }
 }
