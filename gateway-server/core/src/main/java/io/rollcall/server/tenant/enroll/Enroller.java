@@ -8,7 +8,6 @@ import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.JoinProof;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.PodProof;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.RenewalProof;
-import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
 import io.rollcall.server.tenant.kubernetes.PodToken;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledKey;
@@ -30,40 +29,18 @@ import org.slf4j.LoggerFactory;
  * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2) or the
  * identity is ephemeral. Thread-safe.
  */
-public final class Enroller {
+public record Enroller(
+        EnrollmentState state,
+        TokenEnrollment tokenEnrollment,
+        PodEnrollment podEnrollment,
+        CredentialIssuer issuer,
+        EnrollmentLimits limits,
+        EnrollmentAudit audit,
+        Predicate<ManagedNamespace> isServed,
+        Freshness freshness,
+        Clock clock) {
     private static final Logger log = LoggerFactory.getLogger(Enroller.class);
     private static final Duration MIN_WRITE_INTERVAL = Duration.ofSeconds(5);
-
-    private final EnrollmentState state;
-    private final TokenEnrollment tokenEnrollment;
-    private final PodEnrollment podEnrollment;
-    private final CredentialIssuer issuer;
-    private final EnrollmentLimits limits;
-    private final EnrollmentAudit audit;
-    private final Predicate<ManagedNamespace> isServed;
-    private final Freshness freshness;
-    private final Clock clock;
-
-    Enroller(
-            EnrollmentState state,
-            KubernetesKeys kubernetesKeys,
-            CredentialIssuer issuer,
-            IdentityCollector collector,
-            EnrollmentLimits limits,
-            EnrollmentAudit audit,
-            Predicate<ManagedNamespace> isServed,
-            Freshness freshness,
-            Clock clock) {
-        this.state = state;
-        this.tokenEnrollment = new TokenEnrollment(state.tokens(), state.identities(), collector, limits, audit, clock);
-        this.podEnrollment = new PodEnrollment(kubernetesKeys, state.identities(), collector, limits, audit, clock);
-        this.issuer = issuer;
-        this.limits = limits;
-        this.audit = audit;
-        this.isServed = isServed;
-        this.freshness = freshness;
-        this.clock = clock;
-    }
 
     /**
      * Handles the body of {@code POST /v1/enroll}. An enrollment blocks while it is written to the store.

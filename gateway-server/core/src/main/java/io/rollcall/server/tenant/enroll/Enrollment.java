@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
 import com.google.common.util.concurrent.AtomicLongMap;
+import com.google.common.util.concurrent.Striped;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
@@ -59,6 +60,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     public static final String ISSUED = "issued";
 
     private static final long PRUNE_INTERVAL_SECONDS = 10;
+    private static final int LOCK_STRIPES = 64;
 
     private final EnrollmentState state;
     private final ServedNamespaces served;
@@ -145,9 +147,10 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             Rollout rollout = new Rollout(state, endpoint, limits, clock);
             Enroller enroller = new Enroller(
                     state,
-                    kubernetesKeys,
+                    new TokenEnrollment(
+                            tokens, identities, collector, limits, enrollmentAudit, clock, Striped.lock(LOCK_STRIPES)),
+                    new PodEnrollment(kubernetesKeys, identities, collector, limits, enrollmentAudit, clock),
                     new CredentialIssuer(keys, state.renewals(), rollout, identity, random, clock),
-                    collector,
                     limits,
                     enrollmentAudit,
                     served::isServed,

@@ -22,34 +22,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Enrolls keys with join tokens. One compare-and-set counts the use, stores the key and assigns the identity, so a
  * token enrolls no more keys than it allows, across crashes and gateways (E2). Thread-safe.
+ *
+ * @param locks serialize a namespace's enrollments at this gateway, which would otherwise compete for the same node id
  */
-final class TokenEnrollment {
-    private static final int LOCKS = 64;
-
-    private final JoinTokens tokens;
-    private final Identities identities;
-    private final IdentityCollector collector;
-    private final EnrollmentLimits limits;
-    private final EnrollmentAudit audit;
-    private final Clock clock;
-
-    /** Serializes a namespace's enrollments at this gateway, which would otherwise all compete for the same node id. */
-    private final Striped<Lock> locks = Striped.lock(LOCKS);
-
-    TokenEnrollment(
-            JoinTokens tokens,
-            Identities identities,
-            IdentityCollector collector,
-            EnrollmentLimits limits,
-            EnrollmentAudit audit,
-            Clock clock) {
-        this.tokens = tokens;
-        this.identities = identities;
-        this.collector = collector;
-        this.limits = limits;
-        this.audit = audit;
-        this.clock = clock;
-    }
+record TokenEnrollment(
+        JoinTokens tokens,
+        Identities identities,
+        IdentityCollector collector,
+        EnrollmentLimits limits,
+        EnrollmentAudit audit,
+        Clock clock,
+        Striped<Lock> locks) {
 
     /** The same refusal covers all causes, so that a client without a token cannot find out which namespaces exist. */
     static EnrollmentRefusedException unknownToken() {

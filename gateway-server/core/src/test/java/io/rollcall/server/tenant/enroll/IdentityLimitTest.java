@@ -4,6 +4,7 @@ import static io.rollcall.server.tenant.enroll.SignedRequests.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Striped;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.limits.Quotas;
@@ -104,8 +105,8 @@ class IdentityLimitTest {
         enroll(1_002);
 
         // A refused enrollment reaches neither the audit log nor the Kubernetes keys.
-        assertThatThrownBy(() -> new TokenEnrollment(tokens, identities, collector, limits, null, clock)
-                        .enroll(ALPHA, token, null, new Attempt("")))
+        var enrollment = new TokenEnrollment(tokens, identities, collector, limits, null, clock, Striped.lock(1));
+        assertThatThrownBy(() -> enrollment.enroll(ALPHA, token, null, new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
         assertThatThrownBy(() -> new PodEnrollment(null, identities, collector, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
