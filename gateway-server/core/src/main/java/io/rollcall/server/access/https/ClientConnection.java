@@ -14,7 +14,6 @@ final class ClientConnection {
     private final String network;
     private final String address;
     private final Deque<PendingRequest> pending = new ArrayDeque<>();
-    private boolean isOpen = true;
     private @Nullable Permit trust;
     private boolean hasSentRequest;
     private long lastActivity;
@@ -47,14 +46,6 @@ final class ClientConnection {
             trust.close();
             trust = null;
         }
-    }
-
-    void markClosed() {
-        isOpen = false;
-    }
-
-    boolean isOpen() {
-        return isOpen;
     }
 
     Connection connection() {

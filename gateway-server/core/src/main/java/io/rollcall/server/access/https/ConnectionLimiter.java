@@ -136,7 +136,7 @@ final class ConnectionLimiter implements Connection.Listener {
 
     /** Records that the request has completed, successfully or not. */
     synchronized void end(ClientConnection client, PendingRequest pending) {
-        if (client.isOpen()) {
+        if (open.containsKey(client.connection())) {
             untrusted.remove(client);
             client.end(pending, ticker.read());
             untrusted.add(client);
@@ -160,7 +160,6 @@ final class ConnectionLimiter implements Connection.Listener {
         open.remove(client.connection());
         untrusted.remove(client);
         client.distrust();
-        client.markClosed();
     }
 
     private void evictIfOverLimit(ClientConnection newest) {
