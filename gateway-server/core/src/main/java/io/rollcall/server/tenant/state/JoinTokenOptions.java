@@ -26,7 +26,7 @@ public record JoinTokenOptions(
     private static final int MAX_DESCRIPTION_LENGTH = 200;
     private static final Duration MAX_LIFETIME = Duration.ofDays(366);
     public static final JoinTokenOptions DEFAULT =
-            new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofHours(1));
+            new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofHours(1), false, "");
 
     /** @throws IllegalArgumentException if a value or their combination is invalid; the message explains why */
     public JoinTokenOptions {
@@ -52,12 +52,6 @@ public record JoinTokenOptions(
             throw new IllegalArgumentException(
                     "invalid description (expected: at most " + MAX_DESCRIPTION_LENGTH + " printable characters)");
         }
-    }
-
-    /** Creates the options of a token that is not ephemeral and has no description. */
-    public JoinTokenOptions(
-            @Nullable IdentityName identity, @Nullable NodeIdRange nodeIds, int maxUses, Duration lifetime) {
-        this(identity, nodeIds, maxUses, lifetime, false, "");
     }
 
     /** Returns whether the token could enroll this identity. */
