@@ -30,12 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed, boolean hasDisks) {
 
-    public Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed) {
-        this(epoch, bootstrapNode, confirmed, false);
-    }
-
     static Bootstrap open(long epoch) {
-        return new Bootstrap(epoch, null, false);
+        return new Bootstrap(epoch, null, false, false);
     }
 
     /** Returns whether the grant is still available: no node has received it, and the cluster is not known to exist. */
@@ -49,7 +45,7 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
     }
 
     Bootstrap grantedTo(Session session) {
-        return new Bootstrap(bootstrapNode == null ? epoch : Math.addExact(epoch, 1), session, false);
+        return new Bootstrap(bootstrapNode == null ? epoch : Math.addExact(epoch, 1), session, false, false);
     }
 
     Bootstrap asConfirmed() {
@@ -68,6 +64,6 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
 
     /** Returns the state of a cluster that was bootstrapped before this registry existed, by an unknown node. */
     static Bootstrap adopted(long epoch) {
-        return new Bootstrap(epoch, null, true);
+        return new Bootstrap(epoch, null, true, false);
     }
 }

@@ -86,7 +86,7 @@ public final class ScriptedNamespace {
     }
 
     public ScriptedNamespace raiseEpoch() {
-        Bootstrap raised = new Bootstrap(state.bootstrap().epoch() + 1, null, false);
+        Bootstrap raised = new Bootstrap(state.bootstrap().epoch() + 1, null, false, false);
         return add(new Change.BootstrapChanged(next(), raised));
     }
 
@@ -96,7 +96,7 @@ public final class ScriptedNamespace {
                 List.of(new Branches.Branch(state.branches().current(), next()));
         state = NamespaceState.of(
                 next(),
-                new Bootstrap(1, null, false),
+                new Bootstrap(1, null, false, false),
                 LeaderRegister.empty(NOW),
                 NodeMap.empty(),
                 EndedSessions.none(),
@@ -135,7 +135,7 @@ public final class ScriptedNamespace {
         Session bootstrapNode = random.nextBoolean() ? session(random) : null;
         add(new Change.BootstrapChanged(
                 next(),
-                new Bootstrap(state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean())));
+                new Bootstrap(state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean(), false)));
     }
 
     private static Session session(Random random) {
