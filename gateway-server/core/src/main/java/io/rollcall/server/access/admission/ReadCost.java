@@ -1,5 +1,8 @@
 package io.rollcall.server.access.admission;
 
+import static com.google.common.math.LongMath.divide;
+import static java.math.RoundingMode.CEILING;
+
 import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
@@ -70,16 +73,12 @@ public final class ReadCost {
         synchronized (this) {
             nodes += moreNodes;
             bytes += moreBytes;
-            long cost = Math.max(ceilDiv(nodes, NODES_PER_READ), ceilDiv(bytes, BYTES_PER_READ));
+            long cost = Math.max(divide(nodes, NODES_PER_READ, CEILING), divide(bytes, BYTES_PER_READ, CEILING));
             due = Math.max(0, cost - paid);
             paid += due;
         }
         if (due > 0) {
             rateLimiter.chargeReads(due);
         }
-    }
-
-    private static long ceilDiv(long count, int divisor) {
-        return (count + divisor - 1) / divisor;
     }
 }
