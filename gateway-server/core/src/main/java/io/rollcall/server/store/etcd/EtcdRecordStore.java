@@ -109,7 +109,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
 
         @Override
         public void progressed(long revision) {
-            cursor.advance(revision);
+            cursor.advance(revision, 0);
         }
 
         private void report(String key, @Nullable String json) {

@@ -82,13 +82,9 @@ public final class ReplicaFreshness implements Freshness {
 
         private Cursor() {}
 
-        /** Records that all changes up to the revision are visible to readers. */
-        void advance(long revision) {
-            advance(revision, 0);
-        }
-
         /**
-         * Like {@link #advance(long)}, and also records a change that a peer must have in order to keep serving.
+         * Records that all changes up to the revision are visible to readers, and the latest change that a peer must
+         * have in order to keep serving.
          *
          * @param changeRevision the revision of that change, or 0 if there was none. A snapshot does not show when keys
          *     were deleted, so it counts as a change at its own revision.
