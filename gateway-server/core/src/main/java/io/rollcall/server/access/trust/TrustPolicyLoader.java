@@ -169,7 +169,7 @@ public final class TrustPolicyLoader {
         }
         RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
                 RemoteJwks.Downloader.trusting(server), scheduler, fetchers, Ticker.systemTicker());
-        return new RemoteJwks(name, endpoint, refreshPolicy(config), dependencies, new FetchListener(name, config));
+        return new RemoteJwks(name, endpoint, refreshPolicy(config), dependencies, fetchListener(name, config));
     }
 
     /**
@@ -227,36 +227,30 @@ public final class TrustPolicyLoader {
     }
 
     /** Handles the fetch results of a namespace's active key source. */
-    private final class FetchListener implements RemoteJwks.Listener {
-        private final NamespaceName namespace;
-        private final IdentityConfig config;
+    private RemoteJwks.Listener fetchListener(NamespaceName namespace, IdentityConfig config) {
+        return new RemoteJwks.Listener() {
+            @Override
+            public void changed(TokenKeys keys) {
+                policies.advanceGeneration(namespace);
+                listener.keysFetched(namespace);
+                reporter.report(namespace, keys);
+            }
 
-        FetchListener(NamespaceName namespace, IdentityConfig config) {
-            this.namespace = namespace;
-            this.config = config;
-        }
+            @Override
+            public void fetched() {
+                alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, namespace));
+            }
 
-        @Override
-        public void changed(TokenKeys keys) {
-            policies.advanceGeneration(namespace);
-            listener.keysFetched(namespace);
-            reporter.report(namespace, keys);
-        }
-
-        @Override
-        public void fetched() {
-            alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, namespace));
-        }
-
-        @Override
-        public void failed(String message) {
-            alarms.raise(
-                    Subject.of(AlarmType.TOKEN_KEYS, namespace),
-                    "the signing keys cannot be fetched",
-                    "the last valid keys stay active for "
-                            + config.jwksOutageTolerance().toSeconds()
-                            + " s after the last successful fetch; if no keys are active, all tokens are refused",
-                    message + "; check the URL and the server's certificate");
-        }
+            @Override
+            public void failed(String message) {
+                alarms.raise(
+                        Subject.of(AlarmType.TOKEN_KEYS, namespace),
+                        "the signing keys cannot be fetched",
+                        "the last valid keys stay active for "
+                                + config.jwksOutageTolerance().toSeconds()
+                                + " s after the last successful fetch; if no keys are active, all tokens are refused",
+                        message + "; check the URL and the server's certificate");
+            }
+        };
     }
 }
