@@ -17,41 +17,25 @@ import org.slf4j.LoggerFactory;
  * Ensures that only one process at a time acts under a gateway id, even if a data directory was copied. The lock is an
  * etcd key. A process uses an etcd lease only after it has attached that key to the lease, so the lock is lost together
  * with the process's slots and membership record. Immutable.
+ *
+ * @param directory the {@linkplain io.rollcall.server.store.DataDirectory#fingerprint fingerprint} of the data
+ *     directory that this process has locked, or an empty string if it is unknown
  */
-public final class GatewayIdLock {
+public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String directory, EtcdStore.TimeSource time) {
     /** The remedy for a copied data directory. A new id alone would leave the copy with the original's audit log. */
     public static final String REMEDY = "give the copy an empty data-dir, so that it gets its own id and audit log";
 
     private static final Logger log = LoggerFactory.getLogger(GatewayIdLock.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final Etcd etcd;
-    private final String gateway;
-    private final ByteString key;
-    private final ByteString memberKey;
-    private final ByteString directory;
-    private final EtcdStore.TimeSource time;
-
-    /**
-     * @param directory the {@linkplain io.rollcall.server.store.DataDirectory#fingerprint fingerprint} of the data
-     *     directory that this process has locked, or an empty string if it is unknown
-     */
-    public GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String directory, EtcdStore.TimeSource time) {
-        this.etcd = etcd;
-        this.gateway = gateway;
-        this.key = keys.idLock(gateway);
-        this.memberKey = keys.gateway(gateway);
-        this.directory = ByteString.copyFromUtf8(directory);
-        this.time = time;
-    }
-
     /** Attaches the lock to the lease, and returns false if another process uses the id. */
     boolean tryAcquire(long lease) throws EtcdException {
-        return etcd.writeIf(key, 0, Requests.put(key, directory, lease));
+        ByteString key = keys.idLock(gateway);
+        return etcd.writeIf(key, 0, Requests.put(key, ByteString.copyFromUtf8(directory), lease));
     }
 
     boolean isFree() throws EtcdException {
-        return !etcd.exists(key);
+        return !etcd.exists(keys.idLock(gateway));
     }
 
     /**
@@ -66,18 +50,18 @@ public final class GatewayIdLock {
      * @throws IOException if the holder is running; the message explains what to do
      */
     void awaitFree() throws IOException {
-        KeyValue holder = etcd.get(key);
-        if (!directory.isEmpty() && holder.getValue().equals(directory)) {
+        KeyValue holder = etcd.get(keys.idLock(gateway));
+        if (!directory.isEmpty() && holder.getValue().toStringUtf8().equals(directory)) {
             etcd.revoke(holder.getLease());
         }
-        long publishedAt = etcd.get(memberKey).getModRevision();
+        long publishedAt = etcd.get(keys.gateway(gateway)).getModRevision();
         if (isFree()) {
             return;
         }
         log.info("another process has used gateway id {} recently; waiting to see whether it still runs", gateway);
         do {
             pause();
-            KeyValue member = etcd.get(memberKey);
+            KeyValue member = etcd.get(keys.gateway(gateway));
             if (member.getModRevision() > publishedAt) {
                 throw new IOException("gateway id " + gateway + " is in use by the running gateway at "
                         + Member.read(member.getValue()).nodes()
