@@ -22,20 +22,15 @@ import org.jspecify.annotations.Nullable;
  * document invalid, the previous keys would stay active, including any key that the issuer has just revoked.
  *
  * <p>This class is immutable and thread-safe.
+ *
+ * @param defaultRsaAlgorithm the algorithm for RSA keys that have no {@code alg} parameter
  */
-public final class KeySetReader {
+public record KeySetReader(String defaultRsaAlgorithm) {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
     private static final int MAX_FILE_BYTES = 1 << 20; // One thread parses the files of all tenants (I4).
     private static final String BYTE_ORDER_MARK = "\uFEFF";
-
-    private final JWSAlgorithm defaultRsaAlgorithm;
-
-    /** @param defaultRsaAlgorithm the algorithm for RSA keys that have no {@code alg} parameter */
-    public KeySetReader(String defaultRsaAlgorithm) {
-        this.defaultRsaAlgorithm = JWSAlgorithm.parse(defaultRsaAlgorithm);
-    }
 
     /** @throws IllegalArgumentException if the file cannot be read or is not a JWKS. The message names the file. */
     public TokenKeys load(InputFile file) {
@@ -59,7 +54,7 @@ public final class KeySetReader {
         for (JsonNode entry : root.path("keys")) {
             PublishedKey published = new PublishedKey(entry, isSpiffeBundle);
             try {
-                TokenKey key = published.toTokenKey(defaultRsaAlgorithm);
+                TokenKey key = published.toTokenKey(JWSAlgorithm.parse(defaultRsaAlgorithm));
                 add(key, byKid.computeIfAbsent(key.kid(), kid -> new LinkedHashSet<>()));
             } catch (UnusableKeyException e) {
                 ignored.add(new IgnoredKeys.Key(published.kid(), e.category(), String.valueOf(e.getMessage())));
