@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.process.Version;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         name = "rollcall",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         description = "Command-line client for a Rollcall gateway.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -109,6 +109,7 @@ public final class Main {
      */
     public static CommandLine commandLine(String... args) {
         CommandLine line = new CommandLine(new Main());
+        line.getCommandSpec().versionProvider(() -> new String[] {"rollcall " + Version.current()});
         String first = args.length == 0 ? "" : args[0];
         boolean needsOneCommand = COMMANDS.containsKey(first) && !first.equals("completion");
         boolean needsNoCommand = first.equals("--version") || first.equals("-V");
