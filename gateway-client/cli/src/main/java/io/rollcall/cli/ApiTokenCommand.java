@@ -26,8 +26,6 @@ import picocli.CommandLine.Parameters;
         footer = "  rollcall api-token list")
 final class ApiTokenCommand {
 
-    private ApiTokenCommand() {}
-
     @Command(
             name = "create",
             description = {

@@ -17,8 +17,6 @@ import picocli.CommandLine.Command;
         footer = "  rollcall cluster leader alpha")
 final class ClusterCommand {
 
-    private ClusterCommand() {}
-
     @Command(
             name = "clear-leader",
             description = {

@@ -20,8 +20,6 @@ import picocli.CommandLine.Parameters;
         footer = "  rollcall join-token create alpha")
 final class JoinTokenCommand {
 
-    private JoinTokenCommand() {}
-
     @Command(
             name = "create",
             description = {

@@ -26,8 +26,6 @@ import picocli.CommandLine.Option;
         footer = "  rollcall namespace create alpha")
 final class NamespaceCommand {
 
-    private NamespaceCommand() {}
-
     @Command(
             name = "create",
             description = {

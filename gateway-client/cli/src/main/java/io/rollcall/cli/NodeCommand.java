@@ -19,8 +19,6 @@ import picocli.CommandLine.Parameters;
         footer = "  rollcall node list alpha")
 final class NodeCommand {
 
-    private NodeCommand() {}
-
     /** A command that changes a selection of nodes. */
     abstract static class Change extends NamespacedCommand {
 

@@ -8,7 +8,4 @@ import picocli.CommandLine.Command;
         description = "Connects xDS clients, and shows which nodes they receive.",
         subcommands = {XdsStatusCommand.class, XdsBootstrapCommand.class, XdsRelayCommand.class},
         footer = "  rollcall xds status --credentials reader")
-final class XdsCommand {
-
-    private XdsCommand() {}
-}
+final class XdsCommand {}
