@@ -156,11 +156,6 @@ record DatabaseFile(Path path, String recoveryAdvice) {
         return "jdbc:sqlite:" + path.toUri();
     }
 
-    /** Returns a read-only JDBC URL. Its {@code immutable} parameter makes SQLite ignore the write-ahead log. */
-    String urlWithoutWal() {
-        return url() + "?immutable=1";
-    }
-
     /** Returns a key, such as the inode number, that identifies the file regardless of the file's name. */
     Object key() throws IOException {
         Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();

@@ -77,7 +77,7 @@ final class Sqlite {
 
     /** Like {@link #connectReadOnly}, but ignores the content of the WAL. */
     static Connection connectReadOnlyWithoutWal(DatabaseFile file) throws SQLException {
-        return readOnly(file.urlWithoutWal());
+        return readOnly(file.url() + "?immutable=1");
     }
 
     private static Connection readOnly(String url) throws SQLException {
