@@ -139,14 +139,12 @@ public final class EncodedReply extends InputStream implements Drainable, KnownL
      * copy.
      */
     private InputStream copied() throws IOException {
-        InputStream stream = copy;
-        if (stream == null) {
+        if (copy == null) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream(remaining);
             writeTo(bytes);
-            stream = new ByteArrayInputStream(bytes.toByteArray());
-            copy = stream;
+            copy = new ByteArrayInputStream(bytes.toByteArray());
         }
-        return stream;
+        return copy;
     }
 
     private void writeTo(OutputStream target) throws IOException {

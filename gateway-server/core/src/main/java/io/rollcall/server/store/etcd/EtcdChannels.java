@@ -42,20 +42,18 @@ final class EtcdChannels implements AutoCloseable {
     }
 
     private synchronized ManagedChannel currentOrNext() throws EtcdException {
-        ManagedChannel channel = open;
-        if (channel == null) {
+        if (open == null) {
             if (isClosed) {
                 throw new EtcdException("the gateway is shutting down", true, new IllegalStateException());
             }
             MemberAddress next = endpoints.next(member);
             member = next;
             log.debug("connecting to etcd member {}", next);
-            channel = builder(next)
+            open = builder(next)
                     .intercept(new ClusterIdInterceptor(endpoints, next))
                     .build();
-            open = channel;
         }
-        return channel;
+        return open;
     }
 
     /** Returns a builder for a separate connection, whose responses are not checked. */
@@ -84,11 +82,10 @@ final class EtcdChannels implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        ManagedChannel last = open;
-        if (last != null) {
-            last.shutdownNow();
+        if (open != null) {
+            open.shutdownNow();
             try {
-                last.awaitTermination(2, TimeUnit.SECONDS);
+                open.awaitTermination(2, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
