@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class Subscription extends Watcher {
     private static final int MAX_BATCH_SIZE = 256;
 
-    private final History history;
     private final WatchSink sink;
     private final Ticker ticker;
 
@@ -37,7 +36,6 @@ public final class Subscription extends Watcher {
 
     Subscription(History history, ResumePoint from, WatchSink sink, Ticker ticker) {
         super(history);
-        this.history = history;
         this.sink = sink;
         this.ticker = ticker;
         this.lastSent = ticker.read();

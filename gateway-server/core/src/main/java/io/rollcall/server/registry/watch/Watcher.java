@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public abstract class Watcher {
     private static final Logger log = LoggerFactory.getLogger(Watcher.class);
 
-    private final History history;
+    final History history;
     private final AtomicInteger signals = new AtomicInteger();
     private volatile boolean isStopped;
     private volatile @Nullable RefusedException refusal;
