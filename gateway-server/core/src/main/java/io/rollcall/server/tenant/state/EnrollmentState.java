@@ -1,8 +1,12 @@
 package io.rollcall.server.tenant.state;
 
 import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,7 +30,7 @@ public record EnrollmentState(
         }
         // A namespace whose own record is damaged would look as if it had been deleted.
         if (damaged.isEmpty()) {
-            new RecordPruner(namespaces, tokens, identities, renewals).prune();
+            deleteObsolete();
         }
     }
 
@@ -43,5 +47,53 @@ public record EnrollmentState(
                 .find(namespace)
                 .flatMap(managed -> identities.find(managed.ref(), name))
                 .map(renewals::withLastRenewal);
+    }
+
+    /** Caches which namespaces were deleted, for the duration of one pruning pass. */
+    final class DeletedNamespaces {
+        private final Map<Ref, Boolean> known = new HashMap<>();
+
+        boolean contains(Ref namespace) throws IOException {
+            if (!known.containsKey(namespace)) {
+                // A namespace that is missing from the cache may just have been created at another gateway.
+                known.put(
+                        namespace,
+                        !is(namespace, namespaces.find(namespace.name()))
+                                && !is(namespace, namespaces.findLatest(namespace.name())));
+            }
+            return Boolean.TRUE.equals(known.get(namespace));
+        }
+
+        private static boolean is(Ref namespace, Optional<ManagedNamespace> found) {
+            return found.map(ManagedNamespace::ref).equals(Optional.of(namespace));
+        }
+    }
+
+    /** A rotation does not wait for a revoked identity, so it also makes the other nodes refuse that certificate. */
+    private boolean isStepComplete(ManagedNamespace namespace, Instant now) {
+        String step = namespace.caVersion(now);
+        return identities.all(namespace.ref()).stream()
+                .filter(identity -> identity.revocation() == null)
+                .filter(identity -> now.isBefore(renewals.lastExpiry(namespace, identity)))
+                .allMatch(identity -> identity.version().startsWith(step));
+    }
+
+    /** Blocks while it writes to the store. If a write fails, the next pass continues the work. */
+    /**
+     * Deletes the records that no longer have an effect: retired CAs, old join tokens, and everything that belonged to
+     * a deleted namespace. All gateways prune, and the first write wins.
+     */
+    private void deleteObsolete() {
+        try {
+            DeletedNamespaces deleted = new DeletedNamespaces();
+            namespaces.advanceRotations(this::isStepComplete);
+            tokens.prune(deleted);
+            identities.prune(deleted);
+        } catch (WriteConflictException e) {
+            log.debug("Stopped pruning, because another gateway or request is changing the same records");
+        } catch (IOException e) {
+            log.warn("Cannot delete obsolete enrollment records; will retry: {}", e.getMessage());
+        }
+        renewals.prune();
     }
 }

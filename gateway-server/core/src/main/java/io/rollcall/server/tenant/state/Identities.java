@@ -355,7 +355,7 @@ public final class Identities {
     }
 
     /** Deletes the records of deleted namespaces, and of forgotten keys whose token is gone. */
-    void prune(RecordPruner.DeletedNamespaces deleted) throws IOException {
+    void prune(EnrollmentState.DeletedNamespaces deleted) throws IOException {
         for (EnrolledIdentity identity : records.all()) {
             if (deleted.contains(identity.namespace())) {
                 records.replace(key(identity), identity, null, List.of());

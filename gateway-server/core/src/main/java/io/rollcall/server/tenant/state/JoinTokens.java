@@ -128,7 +128,7 @@ public final class JoinTokens {
     }
 
     /** Deletes the tokens that expired long ago, and those of deleted namespaces. */
-    void prune(RecordPruner.DeletedNamespaces deleted) throws IOException {
+    void prune(EnrollmentState.DeletedNamespaces deleted) throws IOException {
         Instant cutoff = clock.instant().minus(RETENTION);
         for (JoinTokenRecord token : records.all()) {
             if (token.expiresAt().isBefore(cutoff) || deleted.contains(token.namespace())) {
