@@ -99,19 +99,12 @@ public final class HttpsConnector {
             tls.reload(factory -> factory.setKeyStore(identity));
         } catch (Exception e) {
             IOException failure = new IOException("cannot use the new certificate for HTTPS: " + e.getMessage(), e);
-            restore(tls, previous, failure);
+            try {
+                tls.reload(factory -> factory.setKeyStore(previous));
+            } catch (Exception restoreFailure) {
+                failure.addSuppressed(restoreFailure);
+            }
             throw failure;
-        }
-    }
-
-    /**
-     * Restores the previous certificate and key, because a failed reload can leave Jetty with no certificate at all.
-     */
-    private static void restore(SslContextFactory.Server tls, KeyStore previous, IOException failure) {
-        try {
-            tls.reload(factory -> factory.setKeyStore(previous));
-        } catch (Exception e) {
-            failure.addSuppressed(e);
         }
     }
 
