@@ -107,7 +107,7 @@ public record RegistryActions(
             case EVICT_NODE -> {
                 int node = action.getEvictNode().getNodeId();
                 yield namespace
-                        .submit(identity, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
+                        .submit(identity, new RemoveNode(NodeId.of(node), 0, RemoveNode.Kind.EVICTION, "", clock.instant()))
                         .thenApply(removal -> outcome(removal.found() ? "" : "Node " + node + " no longer exists."));
             }
             case REMOVE_STOPPED_NODE -> {

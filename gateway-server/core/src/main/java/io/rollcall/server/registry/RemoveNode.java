@@ -30,11 +30,6 @@ public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String fa
         REVOCATION
     }
 
-    /** Creates an eviction or an orderly stop. */
-    public RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, Instant now) {
-        this(id, incarnationNumber, byOperator ? Kind.EVICTION : Kind.STOP, "", now);
-    }
-
     /** @param found whether a matching node existed and was removed */
     public record Removal(boolean found, NamespaceState state) {}
 

@@ -135,7 +135,7 @@ interface ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
             RemoveNode.Removal removal =
-                    server.decide(new RemoveNode(NodeId.of(node), incarnation, byOperator, Instant.ofEpochSecond(now)));
+                    server.decide(new RemoveNode(NodeId.of(node), incarnation, byOperator ? RemoveNode.Kind.EVICTION : RemoveNode.Kind.STOP, "", Instant.ofEpochSecond(now)));
             return removal.found() ? "removed" : "not_found";
         }
 

@@ -70,7 +70,7 @@ public final class Registrations {
 
     /** Returns a command in which a node removes itself. */
     public static Command<?> removal(int node, long incarnation) {
-        return new RemoveNode(NodeId.of(node), incarnation, false, Instant.EPOCH);
+        return new RemoveNode(NodeId.of(node), incarnation, RemoveNode.Kind.STOP, "", Instant.EPOCH);
     }
 
     /** Registers a node on behalf of the given caller and waits for the reply. */
@@ -127,7 +127,7 @@ public final class Registrations {
     /** Removes a node as an operator and waits for the reply. Returns whether the node existed. */
     public static boolean remove(NamespaceRegistry namespace, int node) {
         return namespace
-                .submit(new RemoveNode(NodeId.of(node), 0, true, Instant.EPOCH))
+                .submit(new RemoveNode(NodeId.of(node), 0, RemoveNode.Kind.EVICTION, "", Instant.EPOCH))
                 .join()
                 .found();
     }

@@ -82,7 +82,7 @@ public class RegistryLincheckTest {
 
     @Operation
     public String remove(@Param(name = "node") int node, @Param(name = "incarnation") int incarnation) {
-        return execute(new RemoveNode(NodeId.of(node), incarnation, false, Instant.EPOCH))
+        return execute(new RemoveNode(NodeId.of(node), incarnation, RemoveNode.Kind.STOP, "", Instant.EPOCH))
                         .found()
                 ? "removed"
                 : "not_found";

@@ -288,7 +288,7 @@ class SharedStoreTest {
         register(1, 11).get();
         makeNextCommitInDoubt();
         NodeId node = NodeId.of(1);
-        CompletableFuture<?> internal = registry.of(ALPHA).submit(new RemoveNode(node, 11, true, Instant.EPOCH));
+        CompletableFuture<?> internal = registry.of(ALPHA).submit(new RemoveNode(node, 11, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
         await().until(() -> audited.size() == 2);
         assertThat(refusalOf(register(2, 21))).isEqualTo(Refusal.STORE_UNAVAILABLE);
         assertThat(internal).isNotDone();
@@ -308,7 +308,7 @@ class SharedStoreTest {
         register(1, 11).get();
         makeNextCommitInDoubt();
         CompletableFuture<?> internal =
-                registry.of(ALPHA).submit(new RemoveNode(NodeId.of(1), 11, true, Instant.EPOCH));
+                registry.of(ALPHA).submit(new RemoveNode(NodeId.of(1), 11, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
         await().until(() -> audited.size() == 2);
         store.outcome = false;
         assertThat(refusalOf(internal)).isEqualTo(Refusal.STORE_UNAVAILABLE);
@@ -410,7 +410,7 @@ class SharedStoreTest {
         store.batches.clear();
         long before = revision();
         registry.of(ALPHA)
-                .submit(CALLER, new RemoveNode(NodeId.of(1), 1, true, Instant.EPOCH))
+                .submit(CALLER, new RemoveNode(NodeId.of(1), 1, RemoveNode.Kind.EVICTION, "", Instant.EPOCH))
                 .get();
         registry.of(ALPHA)
                 .submit(CALLER, new ResetBootstrap(true, 0, "a test", Instant.EPOCH))

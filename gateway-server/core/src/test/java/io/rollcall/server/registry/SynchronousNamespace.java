@@ -83,11 +83,11 @@ public final class SynchronousNamespace {
     }
 
     RemoveNode.Removal remove(int node, long incarnation) {
-        return decide(new RemoveNode(NodeId.of(node), incarnation, false, now));
+        return decide(new RemoveNode(NodeId.of(node), incarnation, RemoveNode.Kind.STOP, "", now));
     }
 
     RemoveNode.Removal removeAsOperator(int node) {
-        return decide(new RemoveNode(NodeId.of(node), 0, true, now));
+        return decide(new RemoveNode(NodeId.of(node), 0, RemoveNode.Kind.EVICTION, "", now));
     }
 
     public ReportLeader.Report report(int reporter, long incarnation, int leader, long term) {

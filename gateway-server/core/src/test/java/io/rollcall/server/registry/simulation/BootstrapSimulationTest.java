@@ -139,7 +139,7 @@ class BootstrapSimulationTest {
                 expireIf(member, node -> true);
             } else if (kind < 33) {
                 member.session.isDismissed |= gateway.state.live(member.id).isPresent();
-                gateway.commit(new RemoveNode(member.id, 0, true, Instant.EPOCH));
+                gateway.commit(new RemoveNode(member.id, 0, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
             } else if (kind < 34) {
                 reset();
             } else if (kind < 40) {
