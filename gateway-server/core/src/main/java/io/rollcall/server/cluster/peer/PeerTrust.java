@@ -154,7 +154,7 @@ public final class PeerTrust {
 
     /** Returns a trust manager for incoming connections, which accepts any gateway of the gateway cluster. */
     public ChainTrustManager trustManagerForAnyPeer() {
-        return new PeerTrustManager(this::identify);
+        return trustManager(this::identify);
     }
 
     /**
@@ -166,7 +166,7 @@ public final class PeerTrust {
      */
     public ChainTrustManager trustManagerFor(
             String id, Consumer<Peer> onAccepted, Consumer<Reason> onRefused, Consumer<String> onOtherGateway) {
-        return new PeerTrustManager(chain -> {
+        return trustManager(chain -> {
             Peer found;
             try {
                 found = identify(chain);
@@ -191,21 +191,17 @@ public final class PeerTrust {
     }
 
     /** A trust manager that applies the same check to clients and servers. */
-    private static final class PeerTrustManager extends ChainTrustManager {
-        private final Check check;
+    private static ChainTrustManager trustManager(Check check) {
+        return new ChainTrustManager() {
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+                check.check(chain);
+            }
 
-        PeerTrustManager(Check check) {
-            this.check = check;
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            check.check(chain);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            check.check(chain);
-        }
+            @Override
+            public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+                check.check(chain);
+            }
+        };
     }
 }
