@@ -63,7 +63,8 @@ final class TestNamespace {
     }
 
     TestNamespace setBootstrap(int id, boolean isConfirmed) {
-        return apply(new Change.BootstrapChanged(state.revision() + 1, new Bootstrap(1, session(id), isConfirmed, false)));
+        return apply(
+                new Change.BootstrapChanged(state.revision() + 1, new Bootstrap(1, session(id), isConfirmed, false)));
     }
 
     TestNamespace setStatus(int id, NodeStatus status) {

@@ -106,8 +106,9 @@ public record RegistryActions(
         return switch (action.getActionCase()) {
             case EVICT_NODE -> {
                 int node = action.getEvictNode().getNodeId();
+                var eviction = new RemoveNode(NodeId.of(node), 0, RemoveNode.Kind.EVICTION, "", clock.instant());
                 yield namespace
-                        .submit(identity, new RemoveNode(NodeId.of(node), 0, RemoveNode.Kind.EVICTION, "", clock.instant()))
+                        .submit(identity, eviction)
                         .thenApply(removal -> outcome(removal.found() ? "" : "Node " + node + " no longer exists."));
             }
             case REMOVE_STOPPED_NODE -> {

@@ -134,8 +134,9 @@ interface ModelCommand {
     record Remove(int node, long incarnation, boolean byOperator) implements ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
+            RemoveNode.Kind kind = byOperator ? RemoveNode.Kind.EVICTION : RemoveNode.Kind.STOP;
             RemoveNode.Removal removal =
-                    server.decide(new RemoveNode(NodeId.of(node), incarnation, byOperator ? RemoveNode.Kind.EVICTION : RemoveNode.Kind.STOP, "", Instant.ofEpochSecond(now)));
+                    server.decide(new RemoveNode(NodeId.of(node), incarnation, kind, "", Instant.ofEpochSecond(now)));
             return removal.found() ? "removed" : "not_found";
         }
 

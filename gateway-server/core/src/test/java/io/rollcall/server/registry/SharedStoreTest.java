@@ -288,7 +288,8 @@ class SharedStoreTest {
         register(1, 11).get();
         makeNextCommitInDoubt();
         NodeId node = NodeId.of(1);
-        CompletableFuture<?> internal = registry.of(ALPHA).submit(new RemoveNode(node, 11, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
+        CompletableFuture<?> internal =
+                registry.of(ALPHA).submit(new RemoveNode(node, 11, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
         await().until(() -> audited.size() == 2);
         assertThat(refusalOf(register(2, 21))).isEqualTo(Refusal.STORE_UNAVAILABLE);
         assertThat(internal).isNotDone();
@@ -307,8 +308,8 @@ class SharedStoreTest {
         promote();
         register(1, 11).get();
         makeNextCommitInDoubt();
-        CompletableFuture<?> internal =
-                registry.of(ALPHA).submit(new RemoveNode(NodeId.of(1), 11, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
+        CompletableFuture<?> internal = registry.of(ALPHA)
+                .submit(new RemoveNode(NodeId.of(1), 11, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
         await().until(() -> audited.size() == 2);
         store.outcome = false;
         assertThat(refusalOf(internal)).isEqualTo(Refusal.STORE_UNAVAILABLE);

@@ -267,8 +267,8 @@ class EnrollCommandIT {
         assertThat(run(USAGE, "enroll", forPods.format())).contains("requires a service account token");
         assertThat(node).doesNotExist();
 
-        JoinToken twoUses =
-                admin.token(namespace, new JoinTokenOptions(null, new NodeIdRange(1, 1), 2, Duration.ofHours(1), false, ""));
+        JoinToken twoUses = admin.token(
+                namespace, new JoinTokenOptions(null, new NodeIdRange(1, 1), 2, Duration.ofHours(1), false, ""));
         run(OK, "enroll", text);
         node = dir.resolve("second");
         assertThat(refused(CREDENTIALS, token)).contains("join_token_used");
@@ -279,8 +279,8 @@ class EnrollCommandIT {
         assertThat(refused(CREDENTIALS, twoUses)).contains("join_token_revoked");
         assertThat(refused(CREDENTIALS, new JoinToken(token.addresses(), "nobody", token.pin(), token.secret())))
                 .contains("join_token_unknown");
-        JoinToken brief =
-                admin.token(namespace, new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofSeconds(1), false, ""));
+        JoinToken brief = admin.token(
+                namespace, new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofSeconds(1), false, ""));
         assertThat(withGatewayClockAhead(Duration.ofSeconds(5), brief)).contains("join_token_expired");
 
         assertThat(run(OK, "enroll", admin.token(namespace, 1).format())).contains("node/2");

@@ -78,7 +78,8 @@ class JoinTokenIT {
     }
 
     private JoinToken token(String ids, int uses) throws Exception {
-        return admin.token(namespace, new JoinTokenOptions(null, NodeIdRange.parse(ids), uses, Duration.ofHours(1), false, ""));
+        return admin.token(
+                namespace, new JoinTokenOptions(null, NodeIdRange.parse(ids), uses, Duration.ofHours(1), false, ""));
     }
 
     private static String id(JoinToken token) {

@@ -74,7 +74,8 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
 
     /** Creates a token for one identity, such as {@code node/3}. */
     public JoinToken token(String namespace, String identity) throws IOException, ChangeRefusedException {
-        return token(namespace, new JoinTokenOptions(IdentityName.parse(identity), null, 1, Duration.ofHours(1), false, ""));
+        return token(
+                namespace, new JoinTokenOptions(IdentityName.parse(identity), null, 1, Duration.ofHours(1), false, ""));
     }
 
     public JoinToken token(String namespace, JoinTokenOptions options) throws IOException, ChangeRefusedException {

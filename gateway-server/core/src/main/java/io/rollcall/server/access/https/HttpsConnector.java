@@ -100,6 +100,7 @@ public final class HttpsConnector {
         } catch (Exception e) {
             IOException failure = new IOException("cannot use the new certificate for HTTPS: " + e.getMessage(), e);
             try {
+                // A failed reload can leave Jetty with no certificate at all.
                 tls.reload(factory -> factory.setKeyStore(previous));
             } catch (Exception restoreFailure) {
                 failure.addSuppressed(restoreFailure);

@@ -78,10 +78,10 @@ public record EnrollmentState(
                 .allMatch(identity -> identity.version().startsWith(step));
     }
 
-    /** Blocks while it writes to the store. If a write fails, the next pass continues the work. */
     /**
      * Deletes the records that no longer have an effect: retired CAs, old join tokens, and everything that belonged to
-     * a deleted namespace. All gateways prune, and the first write wins.
+     * a deleted namespace. All gateways prune, and the first write wins. Blocks while it writes to the store. If a
+     * write fails, the next pass continues the work.
      */
     private void deleteObsolete() {
         try {

@@ -135,7 +135,8 @@ public final class ScriptedNamespace {
         Session bootstrapNode = random.nextBoolean() ? session(random) : null;
         add(new Change.BootstrapChanged(
                 next(),
-                new Bootstrap(state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean(), false)));
+                new Bootstrap(
+                        state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean(), false)));
     }
 
     private static Session session(Random random) {
