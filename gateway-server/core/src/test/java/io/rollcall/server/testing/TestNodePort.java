@@ -104,7 +104,7 @@ public final class TestNodePort implements AutoCloseable {
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
                 policies,
-                TestQuotas.of(config.namespaceSettings()),
+                TestQuotas.of(TestQuotas.settingsIn(config)),
                 trust,
                 tokens,
                 listener,

@@ -1,6 +1,5 @@
 package io.rollcall.server.base.config;
 
-import com.google.common.collect.Maps;
 import io.rollcall.net.Host;
 import io.rollcall.net.Network;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -86,11 +85,6 @@ public record GatewayConfig(
                 .map(Path.class::cast)
                 .distinct()
                 .toList();
-    }
-
-    /** Returns the settings of each namespace in the configuration file, including the inherited ones. */
-    public Map<NamespaceName, Settings> namespaceSettings() {
-        return Maps.transformValues(ownSettings, own -> own.over(namespaceDefaults()));
     }
 
     /** Returns the quotas and the bootstrap policy of a namespace that overrides none of them. */

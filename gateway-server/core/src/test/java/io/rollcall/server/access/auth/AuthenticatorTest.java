@@ -60,7 +60,7 @@ class AuthenticatorTest {
         policies = TestTrustPolicies.of(config, Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
-        NamespaceQuotas quotas = TestQuotas.of(config.namespaceSettings());
+        NamespaceQuotas quotas = TestQuotas.of(TestQuotas.settingsIn(config));
         connections = new Connections(policies, quotas, trust, tokens, listener, freshness, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, listener);
     }

@@ -63,7 +63,7 @@ class IdentityInterceptorTest {
         certs.issue(NodeRange.of("alpha", 1, 1));
         alpha = certs.namespace("alpha");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
-        NamespaceQuotas quotas = TestQuotas.of(config.namespaceSettings());
+        NamespaceQuotas quotas = TestQuotas.of(TestQuotas.settingsIn(config));
         TrustPolicies policies = TestTrustPolicies.of(config, Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         connections = new Connections(

@@ -26,7 +26,7 @@ class ConfigFuzzTest {
         Path file = Files.writeString(dir.resolve("gateway.yaml"), data.consumeRemainingAsAsciiString());
         try {
             GatewayConfig config = ConfigReader.read(file, Map.of());
-            assertThat(config.namespaceSettings()).hasSameSizeAs(config.namespaces());
+            assertThat(TestQuotas.settingsIn(config)).hasSameSizeAs(config.namespaces());
             assertThat(config.get(Setting.NODE_TIMEOUT)).isGreaterThan(config.get(Setting.HEARTBEAT_INTERVAL));
         } catch (ConfigException invalid) {
             assertThat(invalid.getMessage()).isNotBlank();

@@ -222,7 +222,7 @@ class ConfigReaderTest {
     @Test
     void quotas_useGatewayDefaults_unlessTheNamespaceOverridesThem() throws IOException {
         NamespaceName alpha = new NamespaceName("alpha");
-        Settings defaults = read(MINIMAL).namespaceSettings().get(alpha);
+        Settings defaults = TestQuotas.settingsIn(read(MINIMAL)).get(alpha);
         assertThat(defaults).isEqualTo(TestSettings.DEFAULTS.perNamespace());
         assertThat(defaults.get(Setting.QUOTA_NODES)).isEqualTo(10_000);
         assertThat(defaults.get(Setting.QUOTA_NODE_IDS)).isEqualTo(100_000);
@@ -232,15 +232,14 @@ class ConfigReaderTest {
         assertThat(defaults.get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
         assertThat(defaults.get(Setting.QUOTA_NODE_WRITE_RATE)).isEqualTo(1);
 
-        Settings overridden = read(MINIMAL + "    quotas: {nodes: 5, read-rate: 7}\n" + """
+        Settings overridden = TestQuotas.settingsIn(read(MINIMAL + "    quotas: {nodes: 5, read-rate: 7}\n" + """
                 quota-nodes: 3
                 quota-node-ids: 9
                 quota-connections: 4
                 quota-metadata: 6KiB
                 quota-write-rate: 8
                 quota-node-write-rate: 3
-                """)
-                .namespaceSettings()
+                """))
                 .get(alpha);
         assertThat(overridden)
                 .isEqualTo(defaults.with(Setting.QUOTA_NODES, 5)
@@ -263,7 +262,7 @@ class ConfigReaderTest {
     void i4_theLimitsOnCalls_followTheConnections_downToAFloor(
             String connections, int watchers, int calls, long callMemory, long buffered) throws IOException {
         GatewayConfig config = read(MINIMAL + "    quotas: {connections: " + connections + "}");
-        assertThat(Quotas.from(config.namespaceSettings().get(new NamespaceName("alpha"))))
+        assertThat(Quotas.from(TestQuotas.settingsIn(config).get(new NamespaceName("alpha"))))
                 .extracting(Quotas::watchers, Quotas::calls, Quotas::callMemory, Quotas::bufferedBytes)
                 .containsExactly(watchers, calls, callMemory, buffered);
     }
@@ -301,15 +300,13 @@ class ConfigReaderTest {
     }
 
     private Optional<LeaseTiming> timingOfAlpha(String lines) throws IOException {
-        return read(MINIMAL + lines)
-                .namespaceSettings()
+        return TestQuotas.settingsIn(read(MINIMAL + lines))
                 .get(new NamespaceName("alpha"))
                 .leaseTiming();
     }
 
     private String policyOfAlpha(String lines) throws IOException {
-        return read(MINIMAL + lines)
-                .namespaceSettings()
+        return TestQuotas.settingsIn(read(MINIMAL + lines))
                 .get(new NamespaceName("alpha"))
                 .get(Setting.BOOTSTRAP_POLICY);
     }

@@ -38,4 +38,9 @@ public final class TestQuotas {
                 base.nodeWriteRate(),
                 base.readRate());
     }
+
+    /** Returns the settings of each namespace in the configuration file, including the inherited ones. */
+    public static Map<NamespaceName, Settings> settingsIn(GatewayConfig config) {
+        return Maps.transformValues(config.ownSettings(), own -> own.over(config.namespaceDefaults()));
+    }
 }
