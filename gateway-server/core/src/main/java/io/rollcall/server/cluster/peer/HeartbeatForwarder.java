@@ -144,7 +144,10 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
             batch.addBrokenStreams(next);
         }
         sentAt = ticker.read() | 1;
-        open().onNext(batch.build());
+        if (stream == null) {
+            stream = peer.withWaitForReady().heartbeats(this);
+        }
+        stream.onNext(batch.build());
         if (isClosed) {
             refuseAll(); // close() ran concurrently and may have missed this batch
         }
@@ -154,13 +157,6 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
         OutOfMemory.exitIfOutOfMemory(error);
         log.error("failed to forward heartbeats; reconnecting to the peer", error);
         close();
-    }
-
-    private StreamObserver<HeartbeatBatch> open() {
-        if (stream == null) {
-            stream = peer.withWaitForReady().heartbeats(this);
-        }
-        return stream;
     }
 
     @Override
