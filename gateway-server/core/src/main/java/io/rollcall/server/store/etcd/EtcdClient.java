@@ -272,7 +272,7 @@ public final class EtcdClient implements Etcd {
     @Override
     public WatchHandle watch(ByteString prefix, long from, Listener listener) {
         EtcdWatch watch = new EtcdWatch(this, channels, prefix, from, listener, watches);
-        watch.start();
+        watches.execute(watch::connect);
         return watch;
     }
 

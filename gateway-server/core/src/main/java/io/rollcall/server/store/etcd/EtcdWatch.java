@@ -71,10 +71,6 @@ final class EtcdWatch implements Etcd.WatchHandle {
         this.ticks = timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    void start() {
-        timer.execute(this::connect);
-    }
-
     /** A watch stream to one member. */
     private final class Attempt implements StreamObserver<WatchResponse> {
         private final ManagedChannel member;
@@ -140,7 +136,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
         }
     }
 
-    private void connect() {
+    void connect() {
         Attempt started;
         long from;
         synchronized (this) {
