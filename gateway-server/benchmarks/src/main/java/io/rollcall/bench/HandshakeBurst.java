@@ -12,6 +12,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,14 +59,24 @@ final class HandshakeBurst {
         List<Socket> sockets = bind(kind.connections);
         InetSocketAddress gateway =
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1]));
+        Selector selector = Selector.open();
         System.out.println();
         for (int i = 0; i < clients.size(); i++) {
             sockets.get(i).connect(gateway);
             clients.get(i).hello.writeTo(sockets.get(i).getOutputStream());
+            sockets.get(i).getChannel().configureBlocking(false).register(selector, SelectionKey.OP_READ, i);
         }
         int answered = 0;
-        for (int i = 0; i < clients.size(); i++) {
-            answered += isAnswered(kind, clients.get(i).engine, sockets.get(i)) ? 1 : 0;
+        int waiting = clients.size();
+        // An overloaded gateway answers the newest first, so reading in order would make those clients seem stalled.
+        while (waiting > 0 && selector.select(TIMEOUT_MILLIS) > 0) {
+            for (SelectionKey ready : selector.selectedKeys()) {
+                ready.cancel(); // The next selection removes the key.
+                ready.channel().configureBlocking(true);
+                int i = (Integer) ready.attachment();
+                answered += isAnswered(kind, clients.get(i).engine, sockets.get(i)) ? 1 : 0;
+                waiting--;
+            }
         }
         System.out.println(answered);
     }
@@ -93,7 +106,7 @@ final class HandshakeBurst {
         InetAddress source = InetAddress.getAllByName(SOURCE)[0];
         List<Socket> sockets = new ArrayList<>();
         for (int port = FIRST_PORT; sockets.size() < count; port++) {
-            Socket socket = new Socket();
+            Socket socket = SocketChannel.open().socket();
             socket.setSoLinger(true, 0); // Otherwise, the port would stay in use after the socket closes.
             socket.setSoTimeout(TIMEOUT_MILLIS);
             try {
