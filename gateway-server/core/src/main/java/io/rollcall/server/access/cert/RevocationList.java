@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -105,8 +106,10 @@ public record RevocationList(
                         + MAX_ISSUER_BYTES + " bytes; use a CA with a shorter name");
             }
             Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
+            // The JDK sorts all entries in each call of this method.
+            Set<? extends X509CRLEntry> entries = Objects.requireNonNullElse(crl.getRevokedCertificates(), Set.of());
             if (signer.isPresent()) {
-                check(crl, name(source, issuer), now);
+                check(crl, entries, name(source, issuer), now);
                 crls.add(CrlVersion.of(crl, signer.get()));
                 Optional.ofNullable(crl.getNextUpdate())
                         .ifPresent(date ->
@@ -118,8 +121,7 @@ public record RevocationList(
                     && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty();
             List<byte[]> issuerSerials =
                     (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new ArrayList<>());
-            entries(crl)
-                    .forEach(entry -> issuerSerials.add(entry.getSerialNumber().toByteArray()));
+            entries.forEach(entry -> issuerSerials.add(entry.getSerialNumber().toByteArray()));
         }
         return new RevocationList(
                 source,
@@ -162,7 +164,7 @@ public record RevocationList(
         return signer;
     }
 
-    private static void check(X509CRL crl, String name, Instant now) {
+    private static void check(X509CRL crl, Set<? extends X509CRLEntry> entries, String name, Instant now) {
         if (crl.getThisUpdate().toInstant().isAfter(now.plus(CertificateLimits.MAX_CLOCK_SKEW))) {
             throw new IllegalArgumentException(name + "is dated in the future ("
                     + crl.getThisUpdate().toInstant() + "); check the clocks of the CA and the gateway");
@@ -175,7 +177,7 @@ public record RevocationList(
         Set<String> critical = crl.getCriticalExtensionOIDs();
         boolean isDelta = critical != null
                 && critical.stream().anyMatch(oid -> !oid.equals(Extensions.ISSUING_DISTRIBUTION_POINT));
-        boolean isIndirect = entries(crl).stream().anyMatch(entry -> entry.getCertificateIssuer() != null);
+        boolean isIndirect = entries.stream().anyMatch(entry -> entry.getCertificateIssuer() != null);
         if (isDelta || isIndirect) {
             throw new IllegalArgumentException(
                     name + "is a delta or indirect CRL, which is not supported; use the CA's complete CRL");
@@ -221,11 +223,6 @@ public record RevocationList(
             throw new IllegalArgumentException(replacement + " lacks the CRL of '" + crl.issuer()
                     + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
         }
-    }
-
-    private static Set<? extends X509CRLEntry> entries(X509CRL crl) {
-        Set<? extends X509CRLEntry> entries = crl.getRevokedCertificates();
-        return entries == null ? Set.of() : entries;
     }
 
     private static boolean isSignedBy(X509Certificate ca, X509CRL crl) {

@@ -153,7 +153,7 @@ public final class ServedNamespaces {
             if (record == null || (after != null && after.trusted().size() <= 1)) {
                 unsettled.remove(name);
             }
-            if (failing.remove(name.value())) {
+            if (failing.remove(name.value()) && !refused.containsKey(name)) {
                 alarms.clear(Subject.of(AlarmType.TRUST_POLICY, name));
             }
         } catch (IOException | RuntimeException e) {
