@@ -71,6 +71,13 @@ class OverloadTest(FakeEnrollmentCase):
             client.stats()
             self.assertTrue(waiting.is_retired)
 
+    def test_a_waiting_connection_is_kept_if_the_next_call_will_use_it(self):
+        client = self.client()
+        with client._connections.preferred() as waiting:
+            client._calls.record_missed_deadline(waiting)
+            client._connections.discard_unanswered()
+            self.assertFalse(waiting.is_retired)
+
     def test_a_slow_gateway_causes_no_renewal_for_ten_checks(self):
         client = self.client()
         self.assertEqual([0, 1], [self.renewals_after(client, 10), self.renewals_after(client, 1)])

@@ -342,9 +342,10 @@ class Connections:
             connection.retire()
 
     def discard_unanswered(self) -> None:
-        """Closes the connections that have timed out and never responded. gRPC would keep connecting them."""
+        """Closes the unused connections that have timed out and never responded. gRPC would keep connecting them."""
         with self._lock:
-            left = [each for each in self._open.values() if each.missed_deadlines and not each.has_responded]
+            others = [each for each in self._open.values() if each.endpoint != self._preferred_endpoint()]
+            left = [each for each in others if each.missed_deadlines and not each.has_responded]
             for connection in left:
                 del self._open[connection.endpoint]
         for connection in left:

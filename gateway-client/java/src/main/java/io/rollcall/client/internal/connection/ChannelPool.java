@@ -68,6 +68,7 @@ public final class ChannelPool implements AutoCloseable {
     private long nextProbeAt;
 
     private boolean isProbing;
+    private boolean hasFailedOver;
     private boolean closed;
 
     /**
@@ -211,9 +212,7 @@ public final class ChannelPool implements AutoCloseable {
             if (channels.get(preferredTarget()) != server) {
                 return;
             }
-            if (!tryEachAddress && targets.size() > 1) {
-                handshakeTimeout.recordRefusal(); // The other nodes of this gateway are failing over too.
-            }
+            hasFailedOver = true;
             if (failed.isResolved()) {
                 alternatives.removeFirst();
                 channels.remove(failed);
@@ -234,11 +233,22 @@ public final class ChannelPool implements AutoCloseable {
         }
     }
 
+    /** Expects slow handshakes if a working gateway has become unavailable, because all of its nodes fail over. */
+    void recordUnavailable(ServerChannel server) {
+        if (server.hasResponded() && targets.size() > 1) {
+            handshakeTimeout.recordRefusal();
+        }
+    }
+
     /** Saves the other gateways the handshakes of this client, now that the preferred gateway has responded. */
     void stopConnectingToOthers(ServerChannel server) {
         List<ServerChannel> all;
         synchronized (this) {
-            all = channels.get(preferredTarget()) == server ? List.copyOf(channels.values()) : List.of();
+            if (!hasFailedOver || channels.get(preferredTarget()) != server) {
+                return;
+            }
+            hasFailedOver = false;
+            all = List.copyOf(channels.values());
         }
         all.stream().filter(other -> other != server).forEach(ServerChannel::stopConnecting);
     }

@@ -234,9 +234,8 @@ public final class RetryingCalls {
 
     /** Records that the gateway responded, without notifying the revision observers. */
     void recordResponse(ServerChannel server) {
-        if (server.recordResponse()) {
-            pool.stopConnectingToOthers(server);
-        }
+        server.recordResponse();
+        pool.stopConnectingToOthers(server);
         pool.probePrimaryIfDue();
     }
 
@@ -249,10 +248,13 @@ public final class RetryingCalls {
      */
     void recordFailure(ServerChannel server, Status.Code code, boolean isBehind) {
         server.recordFailure(code);
+        if (code == Status.Code.UNAVAILABLE && !isBehind) {
+            pool.recordUnavailable(server);
+        }
         if (needsFailover(code)) {
             pool.failOverFrom(server, isBehind || code == Status.Code.DEADLINE_EXCEEDED);
         } else if (code != Status.Code.CANCELLED) {
-            server.recordResponse(); // A refusal also shows that the connection works.
+            recordResponse(server); // A refusal also shows that the connection works.
         }
         if (isBehind) {
             pool.discard(server);

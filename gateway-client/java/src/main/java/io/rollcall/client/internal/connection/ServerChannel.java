@@ -78,7 +78,7 @@ public final class ServerChannel {
         }
     }
 
-    private Duration handshakeTimeout() {
+    Duration handshakeTimeout() {
         HandshakeTimeout.Attempt current = attempt;
         return current == null ? HandshakeTimeout.MIN : current.timeout();
     }
@@ -155,13 +155,14 @@ public final class ServerChannel {
         return Failures.of(failure, target, dialer.fault(target, failure));
     }
 
-    /** Returns whether this is the first response on a new connection. */
-    boolean recordResponse() {
-        boolean isFirst = attempt != null;
+    boolean hasResponded() {
+        return attempt == null;
+    }
+
+    void recordResponse() {
         attempt = null;
         timeouts.recordResponse();
         missedDeadlines.set(0);
-        return isFirst;
     }
 
     void recordFailure(Status.Code code) {

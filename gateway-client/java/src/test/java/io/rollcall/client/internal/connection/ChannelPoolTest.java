@@ -8,21 +8,27 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the pool replaces a connection: after a renewal, and to return to the primary address. */
 class ChannelPoolTest {
@@ -84,6 +90,61 @@ class ChannelPoolTest {
             slowGateway.accept().close();
             await().until(old::isRetired);
         }
+    }
+
+    private ChannelPool poolOf(ServerSocket silent) {
+        return new ChannelPool(
+                List.of(Target.parse(primary.target()), Target.parse("127.0.0.1:" + silent.getLocalPort())),
+                () -> dialer,
+                List::of,
+                new Random(1));
+    }
+
+    /** Starts to connect, and completes when the connection is ready or closed. */
+    private static CompletableFuture<Boolean> connect(ServerChannel server) {
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        server.afterConnecting(() -> closed.complete(true));
+        return closed;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitingConnection_isClosed_whenThePreferredGatewayResponds(boolean isRefusal) throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                ChannelPool two = poolOf(silent)) {
+            RetryingCalls recorded = new RetryingCalls(two, CallLimits.DEFAULT);
+            ServerChannel slow = two.preferred();
+            recorded.recordFailure(slow, Status.Code.DEADLINE_EXCEEDED, false);
+            CompletableFuture<Boolean> closed = connect(two.preferred());
+            try (Socket unused = silent.accept()) {
+                recorded.recordResponse(slow); // This late response must not close the preferred connection.
+                recorded.recordFailure(two.preferred(), Status.Code.DEADLINE_EXCEEDED, false);
+                assertThat(closed).isNotDone();
+
+                if (isRefusal) {
+                    recorded.recordFailure(slow, Status.Code.RESOURCE_EXHAUSTED, false);
+                } else {
+                    recorded.recordResponse(slow);
+                }
+                await().until(closed::isDone);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, true", "false, false, false", "true, true, false"})
+    void nextHandshake_getsTheLongWait_onlyAfterAWorkingGatewayIsLost(
+            boolean hadResponded, boolean isBehind, boolean isLong) {
+        ServerChannel first = pool.preferred();
+        connect(first).join();
+        if (hadResponded) {
+            calls.recordResponse(first);
+        }
+        calls.recordFailure(first, Status.Code.UNAVAILABLE, isBehind);
+        connect(pool.preferred()).join();
+
+        assertThat(pool.preferred().handshakeTimeout().compareTo(HandshakeTimeout.MIN) > 0)
+                .isEqualTo(isLong);
     }
 
     @Test
