@@ -1,7 +1,10 @@
 package io.rollcall.server.access.cert;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
 import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import java.security.GeneralSecurityException;
@@ -62,6 +65,12 @@ public record RevocationList(
 
     private static final SortedSet<byte[]> NO_SERIALS = ImmutableSortedSet.copyOf(SERIAL_ORDER, List.of());
 
+    /** The latest large file for each purpose. It takes seconds to parse, and is loaded again once it is stored. */
+    private static final Cache<String, Parsed> LATEST =
+            Caffeine.newBuilder().softValues().build();
+
+    private record Parsed(List<?> input, Instant checkedAt, RevocationList list) {}
+
     public RevocationList {
         crls = List.copyOf(crls);
         unverified = List.copyOf(unverified);
@@ -78,13 +87,24 @@ public record RevocationList(
      *     the CRL.
      */
     static RevocationList load(String purpose, InputFile file, TrustBundle bundle, Instant now) {
-        if (file.read(purpose, PemFile.MAX_CRL_BYTES).length < LARGE_FILE_BYTES) {
+        byte[] content = file.read(purpose, PemFile.MAX_CRL_BYTES);
+        if (content.length < LARGE_FILE_BYTES) {
             return parse(purpose, file, bundle, now);
         }
-        synchronized (RevocationList.class) {
-            ThreadHeartbeat.reportProgress();
-            return parse(purpose, file, bundle, now);
+        List<?> input = List.of(Hashing.sha256().hashBytes(content), bundle.authorities());
+        Parsed latest = LATEST.getIfPresent(purpose);
+        if (latest == null || !latest.input.equals(input) || latest.checkedAt.isAfter(now)) {
+            synchronized (RevocationList.class) {
+                ThreadHeartbeat.reportProgress();
+                latest = new Parsed(input, now, parse(purpose, file, bundle, now));
+            }
+            LATEST.put(purpose, latest);
         }
+        return latest.list.withSource(purpose + ": " + file);
+    }
+
+    private RevocationList withSource(String other) {
+        return new RevocationList(other, crls, unverified, serials, namesakeSerials, lifetime);
     }
 
     private static RevocationList parse(String purpose, InputFile file, TrustBundle bundle, Instant now) {
