@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offers twelve CRLs of 4 MB to a gateway with the heap of a container of 512 MiB. */
 @Tag("long")
+@Tag("alone")
 @Timeout(600)
 class LargeCrlsIT {
     private static final List<String> TENANTS =
