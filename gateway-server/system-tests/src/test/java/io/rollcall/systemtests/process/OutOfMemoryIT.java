@@ -201,7 +201,8 @@ class OutOfMemoryIT {
     @Test
     void aNodeThatReadsNoReplies_isRefusedWhenDirectMemoryRunsOut_andTheProcessSurvives() throws Exception {
         List<String> options = new ArrayList<>(SharedClasses.options());
-        options.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:MaxDirectMemorySize=32m"));
+        // With a smaller heap, the memory budget would refuse the calls first.
+        options.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:MaxDirectMemorySize=32m", "-Xmx512m"));
         try (GatewayProcess gateway = GatewayBuilder.in(dir)
                         .options("--quota-connections", "160000") // Allows 1 GiB of unread replies.
                         .options(GatewayBuilder.NO_RATE_LIMITS)
