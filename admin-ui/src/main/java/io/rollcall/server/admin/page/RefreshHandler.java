@@ -2,6 +2,7 @@ package io.rollcall.server.admin.page;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Scheduler;
 import io.javalin.http.ContentType;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -12,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -42,12 +44,10 @@ final class RefreshHandler {
     /** The request header with the space-separated hashes of the page sections that the browser currently shows. */
     private static final String SHOWN_PARTS_HEADER = "Shown-Parts";
 
-    private final Cache<RenderKey, RenderedView> rendered = Caffeine.newBuilder()
-            .maximumWeight(MAX_CACHE_WEIGHT)
+    private final Cache<RenderKey, RenderedView> rendered = newCache()
             .weigher((RenderKey renderKey, RenderedView view) -> renderKey.url().length() + view.length())
             .build();
-    private final Cache<ResponseKey, byte[]> compressed = Caffeine.newBuilder()
-            .maximumWeight(MAX_CACHE_WEIGHT)
+    private final Cache<ResponseKey, byte[]> compressed = newCache()
             .weigher((ResponseKey responseKey, byte[] bytes) ->
                     responseKey.renderKey().url().length() + bytes.length)
             .build();
@@ -69,6 +69,14 @@ final class RefreshHandler {
      * the response includes.
      */
     private record ResponseKey(RenderKey renderKey, List<String> hashes) {}
+
+    /** An entry is useless after its tick, and must not keep its memory until other pages displace it. */
+    private static Caffeine<Object, Object> newCache() {
+        return Caffeine.newBuilder()
+                .maximumWeight(MAX_CACHE_WEIGHT)
+                .expireAfterWrite(Duration.ofSeconds(15))
+                .scheduler(Scheduler.systemScheduler());
+    }
 
     /** Returns whether the request is a refresh of an open page rather than a full page load. */
     static boolean isRefresh(Context ctx) {
