@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.namespace;
 
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.config.ExternalTrust;
@@ -259,7 +260,7 @@ public final class NamespaceEditor {
             return Outcome.APPLIED;
         } catch (ChangeRefusedException noRoom) {
             importsWithoutRoom.add(trust.name());
-            throw new IllegalArgumentException(noRoom.getMessage(), noRoom);
+            throw new IllegalArgumentException(NamespaceBudget.NO_ROOM, noRoom);
         } finally {
             served.update(trust.name()); // At startup, this serves the previous record if the files are refused.
         }
