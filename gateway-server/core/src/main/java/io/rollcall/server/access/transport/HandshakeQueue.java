@@ -146,11 +146,12 @@ final class HandshakeQueue {
                 expired.forEach(NewSocket::refuse);
             }
             do {
+                long turn = Math.min(TURN_NANOS, slice - (ticker.read() - start));
                 if (turnsSinceStart >= Math.min(steps.size(), MAX_TURNS_BETWEEN_STARTS)
                         && backlog.hasNext(this::mayBegin)) {
-                    runBacklogTurn();
+                    runBacklogTurn(turn);
                 } else {
-                    runTurn();
+                    runTurn(turn);
                 }
             } while (hasNext() && ticker.read() - start < slice);
         } finally {
@@ -163,14 +164,14 @@ final class HandshakeQueue {
      * Begins one handshake, or a whole turn of them if few networks have steps. The clients of a load balancer can be told
      * apart only once they have begun, so the steps of one flooding client must not hold back the others.
      */
-    private void runBacklogTurn() {
+    private void runBacklogTurn(long nanos) {
         long start = ticker.read();
         turnsSinceStart = 0;
         do {
             backlog.next(this::mayBegin).ifPresent(this::begin);
         } while (steps.size() < MAX_TURNS_BETWEEN_STARTS
                 && backlog.hasNext(this::mayBegin)
-                && ticker.read() - start < TURN_NANOS);
+                && ticker.read() - start < nanos);
     }
 
     /** Without congestion, even a client that has disconnected is read, because its input may explain a failure. */
@@ -184,7 +185,7 @@ final class HandshakeQueue {
         }
     }
 
-    private void runTurn() {
+    private void runTurn(long nanos) {
         if (steps.isEmpty()) {
             return;
         }
@@ -196,7 +197,7 @@ final class HandshakeQueue {
             do {
                 size.decrementAndGet();
                 queue.remove().run();
-            } while (!queue.isEmpty() && ticker.read() - start < TURN_NANOS);
+            } while (!queue.isEmpty() && ticker.read() - start < nanos);
         } finally {
             steps.remove(client);
             if (!queue.isEmpty()) {

@@ -68,6 +68,14 @@ class HandshakeQueueTest {
     }
 
     @Test
+    void i4_aTurn_endsWithItsSlice() {
+        queue.resume(A, step("started", TURN / 2));
+        List.of("a1", "a2").forEach(name -> start(A, step(name, TURN / 2)));
+
+        assertThat(iterate(0)).containsExactly("started", "a1");
+    }
+
+    @Test
     void aStartedHandshake_continuesBeforeANewOneStarts() {
         start(A, step("new", TURN));
         queue.resume(A, step("started", TURN));
