@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.namespace;
 
-import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.cert.TrustMaterial;
+import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
