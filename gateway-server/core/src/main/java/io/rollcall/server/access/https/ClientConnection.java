@@ -100,7 +100,7 @@ final class ClientConnection {
         return pending.stream().anyMatch(request -> request.isTimedOut(limits, now));
     }
 
-    /** Must be called after {@link #markClosed}, when the requests no longer change, and without the lock. */
+    /** Must be called without the lock, once the limiter has removed this connection and its requests cannot change. */
     void abandonRequests() {
         pending.forEach(PendingRequest::abandon);
     }
