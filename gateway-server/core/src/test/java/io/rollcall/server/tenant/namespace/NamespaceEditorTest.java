@@ -234,14 +234,32 @@ class NamespaceEditorTest {
     void aStoredDevelopmentCa_withoutDevMode_raisesAnAlarm_insteadOfStoppingTheStart() {
         apply(start(), TestCrls.of(ca));
         GatewayConfig dev = config;
-        config =
-                new GatewayConfig(dev.settings().with(Setting.DEV, false), List.of(), Map.of(), dev.explicitTimeouts());
+        config = withoutDevMode();
         TestNamespaces gateway = start();
         assertThat(policies.served()).isEmpty();
         assertThat(alarms.all()).singleElement().asString().contains("is a development CA");
         gateway.configure(dev);
         assertThat(policies.served()).containsExactly(ALPHA);
         assertThat(alarms.all()).isEmpty();
+    }
+
+    @Test
+    void i3_aRefusedCrl_keepsItsAlarm_whenAnotherFaultEnds() {
+        TestNamespaces gateway = start();
+        apply(gateway, TestCrls.numbered(ca, 1));
+        gateway.served.reportRefusal(ALPHA, List.of("crl"));
+
+        gateway.configure(withoutDevMode());
+        gateway.configure(config);
+        assertThat(alarms.all()).hasSize(1);
+
+        apply(gateway, TestCrls.numbered(ca, 2));
+        assertThat(alarms.all()).isEmpty();
+    }
+
+    private GatewayConfig withoutDevMode() {
+        return new GatewayConfig(
+                config.settings().with(Setting.DEV, false), List.of(), Map.of(), config.explicitTimeouts());
     }
 
     @Test
