@@ -21,6 +21,10 @@ final class HealthCheck {
 
     private static final int FAILURES_PER_LOG_LINE = 10;
     private static final Duration STARTUP_INTERVAL = Duration.ofSeconds(1);
+
+    /** The time between the starts of the checks that confirm a failure. */
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
     private static final Pattern LEADER = Pattern.compile("leader ([1-9][0-9]{0,17})");
     private static final Pattern CLUSTER = Pattern.compile("cluster-id (" + Cluster.ID + ")");
 
@@ -29,6 +33,7 @@ final class HealthCheck {
     private boolean hasPassed;
     private String cluster = "";
     private String failure = "";
+    private long startedAt;
     private long failures;
     private long skippedChecks;
     private long lostQuorumReports;
@@ -41,10 +46,15 @@ final class HealthCheck {
 
     /** Returns the time to wait before the next check. */
     Duration delay() {
+        if (isReady() && failures > 0 && skippedChecks == 0) {
+            long remaining = Math.max(0, startedAt + RETRY_INTERVAL.toNanos() - System.nanoTime());
+            return Duration.ofNanos(Math.min(remaining, recipe.checkInterval().toNanos()));
+        }
         return hasPassed || failures > FAILURES_PER_LOG_LINE ? recipe.checkInterval() : STARTUP_INTERVAL;
     }
 
     void run(Map<String, String> variables) throws InterruptedException {
+        startedAt = System.nanoTime();
         try {
             Subprocess.Result result = Subprocess.runHook(recipe.check(), variables, recipe.checkTimeout());
             find(CLUSTER, result.lines()).findFirst().ifPresent(id -> cluster = id);
@@ -78,7 +88,8 @@ final class HealthCheck {
     }
 
     private void recordFailure(String reason, boolean hasLostQuorum) {
-        failures++;
+        // A server that reports a lost quorum is not merely busy, so no further check has to confirm that.
+        failures = hasLostQuorum && isReady() ? MAX_FAILURES : failures + 1;
         lostQuorumReports = hasLostQuorum ? lostQuorumReports + 1 : 0;
         // The first few failures of a starting server are normal.
         if (failures % FAILURES_PER_LOG_LINE == (hasPassed ? MAX_FAILURES : 0)) {
@@ -96,7 +107,7 @@ final class HealthCheck {
         return hasPassed && failures < MAX_FAILURES;
     }
 
-    /** A broken check must not stop a working server, so only explicit reports count as a lost quorum. */
+    /** Neither a broken check nor a short partition must stop a server, so a lost quorum takes three explicit reports. */
     Observation.Health health() {
         OptionalLong term = isReady() ? leaderTerm : OptionalLong.empty();
         return new Observation.Health(hasPassed, isReady(), lostQuorumReports >= MAX_FAILURES, cluster, term, failure);

@@ -41,6 +41,26 @@ class HealthCheckTest {
         assertThat(check.health().failure()).isEmpty();
     }
 
+    @Test
+    void aFailure_isConfirmedQuickly_andThenCheckedAtTheUsualInterval() throws InterruptedException {
+        isReadyAfter(1, "true");
+        assertThat(isReadyAfter(2, "false")).isTrue();
+        assertThat(check.delay()).isLessThanOrEqualTo(Duration.ofSeconds(2));
+
+        assertThat(isReadyAfter(1, "false")).isFalse();
+        assertThat(check.delay()).isEqualTo(TIME);
+    }
+
+    @Test
+    void aLostQuorum_unlistsAtOnce_butAllowsARecoveryOnlyAfterThreeReports() throws InterruptedException {
+        isReadyAfter(1, "true");
+        for (int reports = 1; reports <= 3; reports++) {
+            assertThat(isReadyAfter(1, "eval echo quorum lost; false")).isFalse();
+            assertThat(check.health().failure()).endsWith("quorum lost");
+            assertThat(check.health().hasLostQuorum()).isEqualTo(reports == 3);
+        }
+    }
+
     private boolean isReadyAfter(int attempts, String command) throws InterruptedException {
         for (int i = 0; i < attempts; i++) {
             check.run(Map.of("CHECK", command));
