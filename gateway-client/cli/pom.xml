@@ -87,6 +87,10 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-issuer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Functions that the recipes share.
 
+# The files of the cluster's CA. Both are empty in an adopted cluster.
+export CLUSTER_CA=${ROLLCALL_TLS:+$ROLLCALL_TLS/ca.pem} MEMBER_PEM=${ROLLCALL_TLS:+$ROLLCALL_TLS/member.pem}
+
 # The supervisor stops for good after a refusal (EX_CONFIG), and is restarted after any other failure.
 refuse() { echo "$*" >&2 && exit 78; }
 retry_later() { echo "$*" >&2 && exit 75; }

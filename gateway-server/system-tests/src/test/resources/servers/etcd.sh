@@ -1,4 +1,8 @@
 # See StockServer.java for the functions and variables.
+tls=$VOLUME/rollcall-tls scheme=http
+if [[ -d $tls && ! ${ETCDCTL_CACERT:-} ]]; then
+  export ETCDCTL_CACERT=$tls/ca.pem ETCDCTL_CERT=$tls/member.pem ETCDCTL_KEY=$tls/member.pem scheme=https
+fi
 ctl() { etcdctl --endpoints="$HOST:${PORT:-2379}" "$@"; }
 
 write() { ctl put "$1" written; }
@@ -9,16 +13,17 @@ keys() { ctl get --prefix --keys-only ''; }
 identity() {
   ctl endpoint status --write-out=fields | grep ClusterID
   ctl member list | cut -d , -f 1,4,6 | sort
-  [[ $(ctl member list) == *"http://$HOST:2380"* ]]
+  [[ $(ctl member list) == *"$scheme://$HOST:2380"* ]]
 }
 
+replicate() { curl --http1.1 -fsS --noproxy '*' --cacert "$tls/ca.pem" ${1:+--cert "$1"} "https://$HOST:2380/members"; }
 backup() { ctl snapshot save "$1"; }
 
 # Follows etcd's own instructions for a cluster of one member.
 restore_alone() {
   rm -r "$VOLUME/data"
   etcdctl snapshot restore "$1" --data-dir="$VOLUME/data" --name="node-$ID" \
-    --initial-cluster="node-$ID=http://$HOST:2380" --initial-advertise-peer-urls="http://$HOST:2380"
+    --initial-cluster="node-$ID=$scheme://$HOST:2380" --initial-advertise-peer-urls="$scheme://$HOST:2380"
 }
 
 members() { ctl member list | cut -d , -f 1,3; }

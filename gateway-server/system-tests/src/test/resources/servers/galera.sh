@@ -16,6 +16,19 @@ keep_writing() {
 keys() { sql -e 'SET wsrep_sync_wait = 1; SELECT id FROM test.written'; }
 identity() { sql -e "SHOW STATUS WHERE Variable_name IN ('wsrep_cluster_state_uuid', 'wsrep_cluster_size')"; }
 
+# Galera sends the first message to a peer that it has accepted.
+replicate() { (($(timeout 5 openssl s_client -quiet -connect "$HOST:4567" ${1:+-cert "$1"} </dev/null | wc -c) > 0)); }
+
+# write_through PORT: connects as the guide's user for each write, and prints the time in milliseconds if it succeeds.
+write_through() {
+  sql -e 'CREATE TABLE shop.orders (id SERIAL PRIMARY KEY)'
+  for _ in $(seq 20000); do
+    ! mariadb -h 127.0.0.1 -P "$1" -u shop -pPASSWORD --ssl-ca="$MYSQL_HOME/shop-tls/ca.pem" --ssl-verify-server-cert \
+      -e 'INSERT INTO shop.orders VALUES ()' 2>/dev/null || date +%s%3N
+    sleep 0.2
+  done
+}
+
 backup() { mariadb-backup --backup --user=nobody --datadir="$VOLUME/data" --target-dir="$1"; }
 
 convention() {

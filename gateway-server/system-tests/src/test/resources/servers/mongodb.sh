@@ -1,8 +1,11 @@
 # See StockServer.java for the functions and variables.
-at() { HOME=$VOLUME mongosh --quiet "mongodb://$1&serverSelectionTimeoutMS=3000" --eval "disableTelemetry(); $2"; }
+tls=$VOLUME/rollcall-tls as_member=
+[[ ! -d $tls ]] || as_member="&tls=true&authMechanism=MONGODB-X509&authSource=%24external&tlsCAFile=$tls/ca.pem&tlsCertificateKeyFile=$tls/member.pem"
+at() { HOME=$VOLUME ${launch:-} mongosh --quiet "mongodb://$1&serverSelectionTimeoutMS=3000$as_member" --eval "disableTelemetry(); $2"; }
 
 write() { at "$HOST:${PORT:-27017}/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "db.written.insertOne({_id: '$1'})"; }
 keep_writing() {
+  local launch=exec # Otherwise, mongosh would outlive a killed shell.
   at "$HOST/test?replicaSet=rs0&w=majority&wtimeoutMS=10000" "for (let number = 1; number < 20000; number++) {
     try { db.written.insertOne({_id: '$1-' + number}); print('acknowledged $1-' + number); } catch (e) { print(e.message); }
     sleep(200);
@@ -16,6 +19,11 @@ identity() {
     const set = db.system.replset.findOne();
     if (set.members.length > 3 || set.members.some(it => it.newlyAdded)) quit(1);
     print(set.settings.replicaSetId + " " + set.members.map(it => it.host))'
+}
+
+replicate() {
+  as_member="&tls=true&tlsCAFile=$tls/ca.pem${1:+&authMechanism=MONGODB-X509&authSource=%24external&tlsCertificateKeyFile=$1}"
+  at "$HOST/local?directConnection=true&readPreference=nearest" 'db.oplog.rs.findOne()'
 }
 
 backup() {

@@ -31,9 +31,9 @@ final class ClusterJson {
         return json.without("not_ready");
     }
 
-    /** Returns the leader and the bootstrap state as in {@link #status}, and the live nodes as in the node list. */
+    /** Returns a watch's event, with the cluster as in {@link #status}, and the live nodes as in the node list. */
     static ObjectNode view(String namespace, ClusterView view) {
-        ObjectNode json = cluster(namespace, view);
+        ObjectNode json = Json.object().put("event", "view").setAll(cluster(namespace, view));
         view.nodes().values().stream().map(node -> NodeJson.of(view, node)).forEach(json.putArray("nodes")::add);
         return json;
     }

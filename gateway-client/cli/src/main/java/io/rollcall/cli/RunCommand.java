@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.supervisor.HealthEndpoint;
 import io.rollcall.cli.supervisor.LocalAddress;
 import io.rollcall.cli.supervisor.LocalNode;
 import io.rollcall.cli.supervisor.MemberOptions;
@@ -10,9 +11,11 @@ import io.rollcall.cli.supervisor.ServiceSupervisor;
 import io.rollcall.cli.supervisor.Volume;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeDescription;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentFailures;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
+import io.rollcall.net.HostPort;
 import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,6 +103,12 @@ final class RunCommand extends GatewayCommand {
             description = "Time for a clean stop, after which the server is killed. Default: 2m.")
     private long stopTimeout = 120;
 
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            description = "Answers /ready and /leader at the node's host, for load balancers.")
+    private @Nullable Integer httpPort;
+
     private final ServiceManager manager = new ServiceManager(this::log);
     private String lastMessage = "";
 
@@ -108,6 +117,9 @@ final class RunCommand extends GatewayCommand {
         if ((position == null) != members.isEmpty() || (volume == null && (mayAdopt || position != null))) {
             throw new IllegalArgumentException(
                     "--position and --members require each other; they and --adopt require --volume");
+        }
+        if (httpPort != null && HostPort.parsePort(httpPort.toString()).isEmpty()) {
+            throw new IllegalArgumentException("--http-port: " + httpPort + " (expected: 1 to 65535)");
         }
         options.validate();
         Recipe recipe = new Recipe(
@@ -123,13 +135,18 @@ final class RunCommand extends GatewayCommand {
     }
 
     private int supervise(Recipe recipe) throws IOException, InterruptedException {
-        try (Volume locked = volume == null ? null : new Volume(volume);
+        try (HealthEndpoint endpoint = new HealthEndpoint();
+                Volume locked = volume == null ? null : new Volume(volume);
                 GatewayClient client = connect(locked, recipe.checkInterval())) {
             String host = options.host().isPresent()
                     ? options.host().get()
                     : LocalAddress.await(client, locked, recipe.checkInterval(), manager, this::log);
-            LocalNode node =
-                    new LocalNode(client, recipe.describe(options.describe(host, this::log)), manager, this::log);
+            NodeDescription description = recipe.describe(options.describe(host, this::log));
+            if (httpPort != null) {
+                endpoint.listen(new HostPort(description.host(), httpPort));
+            }
+            Path credentials = gateway.files().key().resolveSibling("");
+            LocalNode node = new LocalNode(client, description, credentials, manager, endpoint, this::log);
             if (locked == null) {
                 new ServiceSupervisor(node, recipe).run();
             } else {
@@ -138,7 +155,8 @@ final class RunCommand extends GatewayCommand {
                         mayAdopt,
                         locked.holds(gateway.files().key()),
                         gateway.enrollment().isPresent());
-                new MemberSupervisor(node, recipe, locked, setup).run();
+                new MemberSupervisor(node, recipe, locked, setup, view -> ClusterJson.view(client.namespace(), view))
+                        .run();
             }
         }
         return ExitCode.OK;

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.supervisor.ClusterCa;
 import io.rollcall.cli.supervisor.Volume;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
@@ -20,10 +21,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "volume",
         description = {
-            "Recovers a supervised cluster after a disaster.",
-            "Run these commands on a member's machine, as the user of its service, while that service is stopped."
+            "Connects applications to a supervised cluster, or recovers it.",
+            "Run these commands on a member's machine. To recover or rejoin, stop its service, and act as that service's user."
         },
-        subcommands = {VolumeCommand.Recover.class, VolumeCommand.Rejoin.class},
+        subcommands = {VolumeCommand.ClientFiles.class, VolumeCommand.Recover.class, VolumeCommand.Rejoin.class},
         footer = "  rollcall volume recover /var/lib/rollcall-etcd")
 final class VolumeCommand {
     private static final String DIRECTORY = "The directory that 'rollcall run' receives as --volume.";
@@ -51,6 +52,39 @@ final class VolumeCommand {
     }
 
     @Command(
+            name = "client-files",
+            description = {
+                "Writes the TLS files with which an application connects to the cluster.",
+                "These are ca.pem and, for etcd, cert.pem and key.pem. Galera and MongoDB use passwords. The member may be running, and the gateway is not needed."
+            },
+            footer = "  rollcall volume client-files /var/lib/rollcall-etcd shop-tls --user shop")
+    static final class ClientFiles implements Callable<Integer> {
+        @Parameters(index = "0", paramLabel = "DIR", description = DIRECTORY)
+        private Path directory = Path.of("");
+
+        @Parameters(index = "1", paramLabel = "OUTPUT", description = "The directory to create.")
+        private Path target = Path.of("");
+
+        @Option(
+                names = "--user",
+                paramLabel = "NAME",
+                description = "The certificate's common name, which is the etcd user. Default: app.")
+        private String user = "app";
+
+        @Mixin
+        private Output output = new Output();
+
+        @Override
+        public Integer call() throws Exception {
+            return reportingFailure(output, () -> {
+                List<String> files = new ClusterCa(directory).writeClientFiles(target, user);
+                output.print(Map.of("files", files), "wrote " + String.join(", ", files) + " to " + target);
+                return ExitCode.OK;
+            });
+        }
+    }
+
+    @Command(
             name = "recover",
             description = {
                 "Forms the cluster again from this volume's data.",
@@ -58,6 +92,7 @@ final class VolumeCommand {
                         + " Stop all members first, and choose the one with the latest data, because all other writes are"
                         + " lost. Then start its service, and rejoin the others. Requires the gateway and the node's"
                         + " credentials, by default DIR/credentials, and is refused while a member is ready."
+                        + " A volume that has lost rollcall-ca.pem gets a new CA, so applications need new files."
             },
             footer = "  rollcall volume recover /var/lib/rollcall-etcd")
     static final class Recover extends GatewayCommand {
@@ -72,6 +107,12 @@ final class VolumeCommand {
         @Option(names = "--epoch", paramLabel = "N", description = "Epoch whose cluster ends. Default: the volume's.")
         private long endedEpoch;
 
+        @Option(
+                names = "--adopt",
+                description =
+                        "Creates no CA, so that a cluster that was formed without Rollcall keeps its TLS settings.")
+        private boolean isAdoption;
+
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
@@ -81,14 +122,16 @@ final class VolumeCommand {
         }
 
         private int recover() throws IOException {
-            gateway.setDefaultCredentials(directory.resolve("credentials"));
+            Optional.of(directory.resolve("credentials"))
+                    .filter(Files::exists)
+                    .ifPresent(gateway::setDefaultCredentials);
             try (Volume volume = open(directory);
                     GatewayClient client = gateway.open()) {
                 confirmation.require(
                         output,
                         "Are all other servers of " + client.namespace() + " stopped, and is this the data to keep?",
                         CONSEQUENCES);
-                long epoch = volume.recover(client, endedEpoch);
+                long epoch = volume.recover(client, endedEpoch, isAdoption);
                 output.print(
                         Map.of("epoch", epoch),
                         "epoch " + epoch + " started; start this member's service, and then rejoin the others");

@@ -68,9 +68,7 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
             return;
         }
         if (output.isJson()) {
-            Map<String, Object> json = event("view");
-            ClusterJson.view(namespace, view).forEachEntry(json::put);
-            output.json(json);
+            output.json(Json.fields(ClusterJson.view(namespace, view)));
         } else {
             printDifferences(view);
         }

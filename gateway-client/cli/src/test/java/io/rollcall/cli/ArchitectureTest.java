@@ -26,6 +26,10 @@ class ArchitectureTest {
                     "io.rollcall.client.internal.enrollment", // for `rollcall enroll`
                     "io.rollcall.client.internal.session", // for a leader report in another process's session
                     "io.rollcall.file",
+                    "io.rollcall.issuer", // for the CA of a supervised cluster
+                    "org.bouncycastle..",
+                    "com.nimbusds.jose..",
+                    "com.sun.net.httpserver",
                     "io.rollcall.join",
                     "io.rollcall.net",
                     "io.rollcall.pem",

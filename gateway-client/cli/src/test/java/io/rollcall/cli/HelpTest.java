@@ -52,7 +52,7 @@ class HelpTest {
                         "status",
                         "doctor",
                         "completion",
-                        "volume recover|rejoin",
+                        "volume client-files|recover|rejoin",
                         "node list|watch|evict|revoke|remove",
                         "cluster leader|report-leader|clear-leader|reset",
                         "namespace create|apply|list|show|configure|rotate-ca|delete",

@@ -10,6 +10,7 @@ import java.util.Map;
  *
  * @param cluster identifies the cluster that the node's data belongs to
  * @param serverCluster the ID that the server itself has for that cluster
+ * @param ca the fingerprint of the cluster's CA, or {@value #NO_CA}
  * @param members the ids that a recovery waits for, such as {@code 1,2,3}
  * @param role the role in which the running server was started
  * @param offer the stopped server's part in a recovery
@@ -19,6 +20,7 @@ import java.util.Map;
 public record SupervisorStatus(
         String cluster,
         String serverCluster,
+        String ca,
         String members,
         String role,
         String offer,
@@ -26,6 +28,8 @@ public record SupervisorStatus(
         String check) {
     /** The start of all metadata keys of the status. */
     public static final String PREFIX = "rollcall.";
+
+    public static final String NO_CA = "none";
 
     public static final String ROLE_KEY = PREFIX + "role";
 
@@ -36,6 +40,7 @@ public record SupervisorStatus(
         return new SupervisorStatus(
                 metadata.getOrDefault(PREFIX + "cluster", ""),
                 metadata.getOrDefault(PREFIX + "server-cluster", ""),
+                metadata.getOrDefault(PREFIX + "ca", ""),
                 metadata.getOrDefault(PREFIX + "members", ""),
                 metadata.getOrDefault(ROLE_KEY, ""),
                 metadata.getOrDefault(PREFIX + "offer", ""),
@@ -53,6 +58,7 @@ public record SupervisorStatus(
         Map<String, String> all = new HashMap<>();
         all.put(PREFIX + "cluster", cluster);
         all.put(PREFIX + "server-cluster", serverCluster);
+        all.put(PREFIX + "ca", ca);
         all.put(PREFIX + "members", members);
         all.put(ROLE_KEY, role);
         all.put(PREFIX + "offer", offer);

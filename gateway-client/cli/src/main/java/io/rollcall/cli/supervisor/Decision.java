@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param role the role of a server that starts or runs
  * @param peers the nodes in the view that the decision is based on, or empty without the gateway
  * @param recovery the stopped server's offer
+ * @param missingCa the fingerprint of the CA to request from the other members, or empty
  * @param donorSeenAt the last uptime at which another member may have been running
  * @param isStartComplete whether a service manager may go on to restart the next member
  */
@@ -26,6 +27,7 @@ record Decision(
         Optional<Role> role,
         Optional<Peers> peers,
         Optional<Recovery> recovery,
+        String missingCa,
         Duration donorSeenAt,
         boolean isStartComplete) {
 
@@ -62,6 +64,7 @@ record Decision(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                "",
                 Duration.ZERO,
                 false);
     }

@@ -2,6 +2,7 @@ package io.rollcall.cli.supervisor;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -11,7 +12,12 @@ import java.util.function.Consumer;
  * @param log prints a message. It is called from several threads.
  */
 public record LocalNode(
-        GatewayClient client, NodeDescription description, ServiceManager manager, Consumer<String> log) {
+        GatewayClient client,
+        NodeDescription description,
+        Path credentials,
+        ServiceManager manager,
+        HealthEndpoint endpoint,
+        Consumer<String> log) {
     public LocalNode {
         nameOf(client);
     }
@@ -31,8 +37,13 @@ public record LocalNode(
     /** Returns the environment variables that every server and hook receives. */
     Map<String, String> variables() {
         return Map.of(
-                "ROLLCALL_NODE_ID", Integer.toString(id()),
-                "ROLLCALL_HOST", description.host(),
-                "ROLLCALL_PORT", Integer.toString(description.port()));
+                "ROLLCALL_NODE_ID",
+                Integer.toString(id()),
+                "ROLLCALL_CREDENTIALS",
+                credentials.toAbsolutePath().toString(),
+                "ROLLCALL_HOST",
+                description.host(),
+                "ROLLCALL_PORT",
+                Integer.toString(description.port()));
     }
 }

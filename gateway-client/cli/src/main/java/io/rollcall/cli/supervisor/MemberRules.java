@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Decides whether a member's server starts, waits, stops or is refused (S1 to S4). {@link #decide} is a pure function:
+ * Decides whether a member's server starts, waits, stops or is refused (S1 to S5). {@link #decide} is a pure function:
  * it performs no I/O, and reads neither a clock nor a source of randomness. An instance is the draft of one decision.
  */
 final class MemberRules {
@@ -48,6 +48,7 @@ final class MemberRules {
     private Optional<Recovery> recovery;
     private Duration donorSeenAt;
     private String blockedBy = "";
+    private String missingCa = "";
 
     /** @param name such as {@code orders/node/2} */
     record Self(int id, String name, HostPort address, MemberOptions options) {}
@@ -128,7 +129,8 @@ final class MemberRules {
                                 + namespace.bootstrapPolicy());
             }
             if (now.hasData()) {
-                state = state.in(Phase.ADOPTING, new Cluster(namespace.epoch(), "adopted", ""));
+                state = state.in(Phase.ADOPTING, new Cluster(namespace.epoch(), "adopted", ""))
+                        .with(Mark.WITHOUT_CA, true);
             }
         } else if (!state.host().equals(self.address().host())) {
             state = state.with(Mark.NEEDS_GATEWAY, true); // Only the gateway can distinguish a move from a copy.
@@ -344,7 +346,53 @@ final class MemberRules {
         return (state.phase() == Phase.MEMBER || state.phase() == Phase.ADOPTING) && !state.has(Mark.OFFERED);
     }
 
+    /** Returns whether the volume proves which CA its cluster has. An empty one may hold the CA of an earlier cluster. */
+    private boolean knowsCa() {
+        // A node that has never been ready may have followed a false claim, or missed a replacement of the CA.
+        boolean mustCompare = state.phase() == Phase.JOINING
+                && role.isEmpty()
+                && !peers.ready(state.cluster()).isEmpty();
+        return now.hasData()
+                && !mustCompare
+                && (state.has(Mark.WITHOUT_CA) || !now.ca().isEmpty());
+    }
+
+    /** Follows the other members, and returns what is still missing. A lost CA never leads to plain text (S5). */
+    private Optional<String> awaitCa() {
+        List<String> used = peers.cas(state.cluster());
+        if (now.view().isEmpty()) {
+            return Optional.of("the gateway, because rollcall-ca.pem is missing");
+        } else if (used.contains(now.ca())) {
+            state = state.with(Mark.WITHOUT_CA, false);
+            return Optional.empty();
+        } else if (used.size() > 1) {
+            return Optional.of(
+                    "the members to agree on the cluster's CA; finish its replacement, or give all members the same rollcall-ca.pem and restart them");
+        } else if (used.contains(SupervisorStatus.NO_CA) && !state.phase().keepsData()) {
+            if (!now.ca().isEmpty()) {
+                return Optional.of(
+                        "an operator, because the members use no CA; if they were adopted, delete rollcall-ca.pem and restart");
+            }
+            state = state.with(Mark.WITHOUT_CA, true);
+            return Optional.empty();
+        }
+        missingCa = used.stream()
+                .filter(ca -> !ca.equals(SupervisorStatus.NO_CA))
+                .findFirst()
+                .orElse("");
+        return Optional.of(
+                missingCa.isEmpty()
+                        ? "a member that has the cluster's CA; if all have lost rollcall-ca.pem, read 'rollcall volume recover --help'"
+                        : "the cluster's CA");
+    }
+
     private Decision start(Role next) {
+        Optional<String> missing =
+                next == Role.BOOTSTRAP || next == Role.FORCE || knowsCa() ? Optional.empty() : awaitCa();
+        if (missing.isPresent()) {
+            blockedBy = missing.get();
+            return act(Action.WAIT, "waiting for " + blockedBy);
+        }
         role = Optional.of(next);
         recovery = Optional.empty();
         donorSeenAt = now.uptime();
@@ -380,16 +428,19 @@ final class MemberRules {
     }
 
     private Decision act(Action action, String message) {
+        String ca = state.has(Mark.WITHOUT_CA) ? SupervisorStatus.NO_CA : now.ca();
         SupervisorStatus status = new SupervisorStatus(
                 state.cluster().id(),
                 state.cluster().serverId(),
+                knowsCa() ? ca : "",
                 members.text(),
                 role.map(Role::label).orElse(""),
                 recovery.filter(this::mayOffer).map(Recovery::offer).orElse(""),
                 blockedBy,
                 now.server().map(server -> server.health().failure()).orElse(""));
         Optional<Peers> seen = now.view().map(view -> peers);
-        return new Decision(action, message, state, status, role, seen, recovery, donorSeenAt, isStartComplete(action));
+        return new Decision(
+                action, message, state, status, role, seen, recovery, missingCa, donorSeenAt, isStartComplete(action));
     }
 
     /** After a full stop, no member becomes ready until the next one has started, so the start must not wait then. */

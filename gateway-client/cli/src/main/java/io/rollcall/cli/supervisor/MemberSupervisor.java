@@ -1,16 +1,22 @@
 package io.rollcall.cli.supervisor;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.cli.supervisor.Decision.Action;
 import io.rollcall.cli.supervisor.Observation.Namespace;
 import io.rollcall.cli.supervisor.Observation.Session;
+import io.rollcall.cli.supervisor.VolumeState.Mark;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
+import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
+import io.rollcall.file.DurableFiles;
 import io.rollcall.net.HostPort;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,19 +39,32 @@ public final class MemberSupervisor {
     private final LocalNode node;
     private final Recipe recipe;
     private final Volume volume;
+    private final ClusterCa ca;
+    private final CaHandover handover;
+    private final Function<ClusterView, JsonNode> viewFormat;
     private final MemberRules.Self self;
     private final long startedAt = System.nanoTime();
     private volatile Decision decision;
     private @Nullable Membership membership;
     private @Nullable RunningServer server;
+    private @Nullable Revision storedView;
 
-    public MemberSupervisor(LocalNode node, Recipe recipe, Volume volume, MemberOptions options) {
+    public MemberSupervisor(
+            LocalNode node,
+            Recipe recipe,
+            Volume volume,
+            MemberOptions options,
+            Function<ClusterView, JsonNode> viewFormat)
+            throws IOException {
         if (!new MemberList(options.members()).admits(node.id())) {
             throw new IllegalArgumentException("--members does not include this node, whose ID is " + node.id());
         }
         this.node = node;
         this.recipe = recipe;
         this.volume = volume;
+        this.viewFormat = viewFormat;
+        this.ca = volume.readCa();
+        this.handover = new CaHandover(ca, node.log());
         HostPort address =
                 new HostPort(node.description().host(), node.description().port());
         this.self = new MemberRules.Self(node.id(), LocalNode.nameOf(node.client()), address, options);
@@ -80,6 +100,7 @@ public final class MemberSupervisor {
         Session obstacle = membership == null ? Session.NONE : membership.obstacle();
         return new Observation(
                 server != null || volume.hasData(),
+                ca.fingerprint(),
                 view.isPresent() ? Session.REGISTERED : obstacle,
                 isNew ? readNamespace() : Optional.empty(),
                 view,
@@ -106,14 +127,13 @@ public final class MemberSupervisor {
             node.log().accept(decision.message());
         }
         if (membership != null) {
-            membership.publish(decision);
+            membership.publish(decision, handover.advance(decision, now.uptime()));
         }
+        now.view().ifPresent(this::storeView);
         switch (action) {
             case REGISTER -> membership = new Membership(node, decision);
             case START -> startServer();
-            case SERVE ->
-                Objects.requireNonNull(membership)
-                        .report(decision.state(), now.server().orElseThrow().health());
+            case SERVE -> report(now.server().orElseThrow().health());
             case STOP -> stopServer();
             default -> {}
         }
@@ -121,6 +141,24 @@ public final class MemberSupervisor {
             node.manager().reportStarted();
         }
         Thread.sleep(POLL_MILLIS);
+    }
+
+    private void report(Observation.Health health) {
+        Objects.requireNonNull(membership).report(decision.state(), health);
+        if (decision.state().phase() == Phase.MEMBER) { // The writes to an unconfirmed bootstrap may be abandoned.
+            node.endpoint().update(health);
+        }
+    }
+
+    private void storeView(ClusterView view) {
+        try {
+            if (!view.revision().equals(storedView)) {
+                storedView = view.revision(); // After a failure, the next change repeats the attempt.
+                DurableFiles.write(volume.viewFile(), (viewFormat.apply(view) + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            node.log().accept("cannot store the view: " + e);
+        }
     }
 
     /** A member on a full disk may still serve reads, and nothing that it records on the way is needed for that. */
@@ -162,14 +200,23 @@ public final class MemberSupervisor {
     }
 
     private void startServer() throws IOException {
+        Role role = decision.role().orElseThrow();
+        if (!decision.state().has(Mark.WITHOUT_CA)) {
+            if (role == Role.BOOTSTRAP
+                    || (role == Role.FORCE && ca.fingerprint().isEmpty())) {
+                ca.create(decision.state().cluster().id());
+                node.log().accept("created the cluster's CA " + ca.fingerprint());
+            }
+            ca.certifyMember(self.address().host());
+        }
         volume.createData();
-        server = new RunningServer(recipe, decision.role().orElseThrow(), this::variables, node.log());
+        server = new RunningServer(recipe, role, this::variables, node.log());
         volume.recordServer(server.process().handle());
     }
 
     private void stopServer() {
         if (server != null) {
-            Objects.requireNonNull(membership).reportStopping();
+            node.endpoint().drain(server.process(), Objects.requireNonNull(membership)::reportStopping);
             server.stop(decision.action() == Action.STOP);
             server = null;
         }
@@ -197,12 +244,19 @@ public final class MemberSupervisor {
         Map<String, String> variables = new HashMap<>(node.variables());
         variables.put("ROLLCALL_ROLE", role.label());
         variables.put("ROLLCALL_DATA", volume.data().toString());
+        variables.put("ROLLCALL_VIEW", volume.viewFile().toString());
+        variables.put(
+                "ROLLCALL_TLS",
+                latest.state().has(Mark.WITHOUT_CA) ? "" : ca.directory().toString());
         variables.put("ROLLCALL_CLUSTER", cluster.id());
         variables.put("ROLLCALL_SERVER_CLUSTER", cluster.serverId());
-        variables.put("ROLLCALL_PEERS", String.join(",", latest.seeds().values()));
-        variables.put(
-                "ROLLCALL_NODES",
-                nodes.entrySet().stream().map(Object::toString).collect(Collectors.joining(",")));
+        variables.put("ROLLCALL_PEERS", commaSeparated(latest.seeds().values()));
+        variables.put("ROLLCALL_PEER_IDS", commaSeparated(latest.seeds().keySet()));
+        variables.put("ROLLCALL_NODES", commaSeparated(nodes.entrySet()));
         return variables;
+    }
+
+    private static String commaSeparated(Collection<?> values) {
+        return values.stream().map(Object::toString).collect(Collectors.joining(","));
     }
 }

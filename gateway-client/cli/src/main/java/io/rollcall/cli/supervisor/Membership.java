@@ -12,6 +12,7 @@ import io.rollcall.client.internal.session.MemberReports;
 import io.rollcall.client.internal.session.MemberSession;
 import io.rollcall.client.internal.session.SessionLoop;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,15 +27,17 @@ final class Membership {
 
     Membership(LocalNode node, Decision decision) {
         this.node = node;
-        session = new MemberSession(node.client(), describe(decision), true, new SessionEvents(node.log()));
+        session = new MemberSession(node.client(), describe(decision, Map.of()), true, new SessionEvents(node.log()));
         claim = session.loop().makeExclusive();
-        publish(decision);
+        publish(decision, Map.of());
         session.start(() -> {});
     }
 
-    private NodeDescription describe(Decision decision) {
-        return node.description()
-                .metadata(decision.status().addTo(node.description().metadata()));
+    private NodeDescription describe(Decision decision, Map<String, String> handover) {
+        Map<String, String> metadata =
+                decision.status().addTo(node.description().metadata());
+        metadata.putAll(handover);
+        return node.description().metadata(metadata);
     }
 
     /** Returns the view, or empty unless the node is connected and the view includes its registration. */
@@ -64,13 +67,13 @@ final class Membership {
     }
 
     /** Sends the status in the background if it has changed. */
-    void publish(Decision decision) {
+    void publish(Decision decision, Map<String, String> handover) {
         // An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
         if (decision.state().phase() != Phase.BOOTSTRAPPING) {
             session.loop().setMemberOfEpoch(decision.state().cluster().epoch());
         }
         try {
-            session.loop().update(describe(decision));
+            session.loop().update(describe(decision, handover));
         } catch (IllegalArgumentException | IllegalStateException e) {
             node.log().accept("cannot publish the node's status: " + e.getMessage());
         }

@@ -10,6 +10,7 @@ import java.util.UUID;
  * What the supervisor knows at one moment, in addition to its previous {@link Decision}.
  *
  * @param hasData whether the server's directory holds anything
+ * @param ca the fingerprint of the volume's {@link ClusterCa}, or empty
  * @param namespace present if a new node has reached the gateway before it registers
  * @param view present while the session is {@code REGISTERED}, and includes that registration
  * @param server present while the server runs
@@ -19,6 +20,7 @@ import java.util.UUID;
  */
 record Observation(
         boolean hasData,
+        String ca,
         Session session,
         Optional<Namespace> namespace,
         Optional<ClusterView> view,

@@ -77,6 +77,16 @@ record Peers(List<Peer> all) {
         return members(own).filter(Peer::isReady).toList();
     }
 
+    /** Returns the different CAs that the ready members have published, or else those of the other active members. */
+    List<String> cas(Cluster own) {
+        return members(own)
+                .filter(ready(own).isEmpty() ? Peer::isActive : Peer::isReady)
+                .map(peer -> peer.status().ca())
+                .filter(ca -> !ca.isEmpty())
+                .distinct()
+                .toList();
+    }
+
     List<Peer> supervisedAt(String address) {
         return all.stream()
                 .filter(peer ->

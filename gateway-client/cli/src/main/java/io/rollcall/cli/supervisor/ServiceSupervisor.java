@@ -32,6 +32,7 @@ public final class ServiceSupervisor {
             while (true) {
                 server.requireRunningFor(check.delay());
                 check.run(node.variables());
+                node.endpoint().update(check.health());
                 if (session != null && session.state().isTerminal()) {
                     throw SupervisorException.refused(
                             session.state() == SessionState.REPLACED
@@ -53,7 +54,7 @@ public final class ServiceSupervisor {
             }
             throw e;
         } finally {
-            deregister();
+            node.endpoint().drain(server, this::deregister);
             server.stop(recipe.stopTimeout(), node.log());
         }
     }

@@ -147,15 +147,20 @@ final class Subprocess {
         List<ProcessHandle> descendants =
                 process.isAlive() ? process.descendants().toList() : List.of();
         process.destroy();
-        process.onExit()
-                .completeOnTimeout(process, timeout.toSeconds(), TimeUnit.SECONDS)
-                .join();
+        awaitExit(timeout);
         if (process.isAlive()) {
             log.accept("the server did not stop within " + Durations.format(timeout) + "; killing it");
             kill();
         }
         descendants.forEach(ProcessHandle::destroyForcibly);
         process.onExit().join();
+    }
+
+    /** Ignores interrupts. */
+    void awaitExit(Duration timeout) {
+        process.onExit()
+                .completeOnTimeout(process, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** Sends SIGKILL to the process and its descendants. May be called from any thread. */

@@ -40,6 +40,8 @@ import java.util.stream.Stream;
  *   data.abandoned-N/   data that was moved aside
  *   rollcall-state      the {@link VolumeState}, which is replaced atomically
  *   rollcall-lock       the lock, which also names the server's process
+ *   rollcall-view.json  the latest view, for the server
+ *   rollcall-ca.pem     the {@link ClusterCa}, which also uses rollcall-tls/
  *   rollcall-*          the recipe's own files
  * </pre>
  */
@@ -121,9 +123,20 @@ public final class Volume implements AutoCloseable {
                 }
             }
         }
+        if (mayAdopt && state.phase() == Phase.NEW) {
+            requireNoCa();
+        }
         MemberRules.findRefusal(state, hasData(), mayAdopt).ifPresent(reason -> {
             throw SupervisorException.refused(reason);
         });
+    }
+
+    private void requireNoCa() throws IOException {
+        if (Files.exists(readCa().directory())) {
+            throw SupervisorException.refused(
+                    "--adopt would turn off the TLS that this volume has used; omit it. If the server has never"
+                            + " started with TLS, delete rollcall-ca.pem and rollcall-tls instead");
+        }
     }
 
     /** Records that the gateway has refused this node's key as replaced or revoked, and returns the refusal to throw. */
@@ -139,9 +152,10 @@ public final class Volume implements AutoCloseable {
      * these steps, the volume is refused like all others of its epoch.
      *
      * @param endedEpoch the epoch to end, or 0 for that of the volume
+     * @param isAdoption whether the data is from a cluster that was formed without Rollcall, and gets no CA
      * @return the new epoch
      */
-    public long recover(GatewayClient client, long endedEpoch) throws IOException {
+    public long recover(GatewayClient client, long endedEpoch, boolean isAdoption) throws IOException {
         String node = LocalNode.nameOf(client);
         if (!state.isOwnedBy(node)) {
             throw SupervisorException.refused(MemberRules.describeOtherOwner(state, node));
@@ -149,11 +163,14 @@ public final class Volume implements AutoCloseable {
             throw SupervisorException.refused(
                     data() + " is empty, or its node has never been ready; use another member,"
                             + " or run 'rollcall volume rejoin' and restore a backup there");
+        } else if (isAdoption) {
+            requireNoCa();
         }
         long own = state.cluster().epoch();
         long epoch = ClusterRecovery.openEpoch(client, own, endedEpoch == 0 ? own : endedEpoch);
         store(VolumeState.EMPTY
                 .usedBy(node, state.host())
+                .with(Mark.WITHOUT_CA, isAdoption || state.has(Mark.WITHOUT_CA))
                 .in(Phase.FORCING, new Cluster(epoch, UUID.randomUUID().toString(), "")));
         return epoch;
     }
@@ -203,6 +220,14 @@ public final class Volume implements AutoCloseable {
     /** Returns whether an existing file is on this volume. */
     public boolean holds(Path file) throws IOException {
         return file.toRealPath().startsWith(root.toRealPath());
+    }
+
+    ClusterCa readCa() throws IOException {
+        return new ClusterCa(root);
+    }
+
+    Path viewFile() {
+        return root.resolve("rollcall-view.json");
     }
 
     Path data() {

@@ -48,7 +48,9 @@ record VolumeState(
         /** The gateway has shown a reason not to start, which an outage must not hide. */
         NEEDS_GATEWAY,
         /** An operator has given up the node's earlier data. */
-        EMPTIED
+        EMPTIED,
+        /** The cluster was adopted, and keeps its own certificates or plain text. */
+        WITHOUT_CA
     }
 
     VolumeState {

@@ -52,6 +52,7 @@ class MemberRulesTest {
     private static Decision decide(Decision previous, Session session, int seconds) {
         var now = new Observation(
                 true,
+                "ca",
                 session,
                 Optional.empty(),
                 Optional.empty(),

@@ -176,7 +176,7 @@ class MemberSimulationTest {
         gateway.list(
                 id,
                 host,
-                new SupervisorStatus(clusterId, "", "", "", "", "", ""),
+                new SupervisorStatus(clusterId, "", "false", "", "", "", "", ""),
                 true,
                 NodeStatus.ACTIVE,
                 gateway.epoch);

@@ -59,6 +59,6 @@ class RecoveryTest {
     }
 
     private static SupervisorStatus offering(String members, String offer) {
-        return new SupervisorStatus("", "", members, "", offer, "", "");
+        return new SupervisorStatus("", "", "", members, "", offer, "", "");
     }
 }

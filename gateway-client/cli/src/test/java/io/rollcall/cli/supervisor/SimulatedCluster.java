@@ -83,6 +83,7 @@ final class SimulatedCluster {
         Session session = run.connection == null ? Session.NONE : gateway.call(run.connection);
         return new Observation(
                 machine.data != null || run.role != null,
+                machine.ca,
                 session,
                 machine.isConnected ? Optional.of(new Namespace(gateway.epoch, "once")) : Optional.empty(),
                 session == Session.REGISTERED ? Optional.of(gateway.view(run.connection, isCalm)) : Optional.empty(),
@@ -115,6 +116,10 @@ final class SimulatedCluster {
         require(!isReady || quorum.contains(machine), "two clusters are listed as one");
         machine.state = decision.state();
         mayForce &= !isReady;
+        require(!isReady || quorum.stream().allMatch(it -> it.ca.equals(machine.ca)), "the members use different CAs");
+        if (!decision.missingCa().isEmpty() && random.nextBoolean()) {
+            machine.ca = decision.missingCa();
+        }
         if (now.session() == Session.REGISTERED) {
             gateway.publish(run.connection, decision.status(), isReady);
         } else if (now.session() == Session.UNAVAILABLE && random.nextInt(4) == 0) {
@@ -155,6 +160,10 @@ final class SimulatedCluster {
         require(role != Role.BOOTSTRAP || !gateway.isConfirmed, "a second cluster was bootstrapped");
         require(role != Role.FORCE || mayForce, "an operator's recovery was repeated");
         Run run = machine.run;
+        if (role == Role.BOOTSTRAP || (role == Role.FORCE && machine.ca.isEmpty())) {
+            machine.ca = decision.state().cluster().id();
+        }
+        require(!machine.ca.isEmpty(), "a server has started without a CA");
         run.role = role;
         run.hasFormed = false;
         run.hasPassed = false;

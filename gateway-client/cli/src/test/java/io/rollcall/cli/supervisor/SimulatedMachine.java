@@ -16,6 +16,9 @@ final class SimulatedMachine {
     /** What a missing mount hides, or null. */
     Data unmountedData;
 
+    /** The fingerprint of the CA on the volume, or empty. */
+    String ca = "";
+
     VolumeState unmountedState;
     boolean isConnected = true;
     boolean isKeyReplaced;
@@ -59,6 +62,7 @@ final class SimulatedMachine {
         SimulatedMachine copy = new SimulatedMachine(otherId, otherHost);
         copy.state = state;
         copy.data = data;
+        copy.ca = ca;
         return copy;
     }
 
@@ -75,6 +79,7 @@ final class SimulatedMachine {
     void empty(boolean isConfirmedByOperator) {
         state = VolumeState.EMPTY.with(Mark.EMPTIED, isConfirmedByOperator);
         data = null;
+        ca = isConfirmedByOperator ? ca : "";
         unmountedData = null;
         unmountedState = null;
         savedQuorum = null;

@@ -23,6 +23,7 @@ public enum Tool {
     ETCDCTL("etcdctl", "etcd-client"),
     ETCDUTL("etcdutl", "etcd-client"),
     GALERA_TRANSFER("wsrep_sst_rsync", "mariadb-server"),
+    STUNNEL("stunnel", "stunnel4"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
     MAN("man", "man-db"),

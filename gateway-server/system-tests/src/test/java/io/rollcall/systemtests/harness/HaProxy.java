@@ -54,7 +54,10 @@ public final class HaProxy implements AutoCloseable {
     }
 
     private ChildProcess start(Path dir, String configuration) throws IOException {
-        Path file = Files.writeString(dir.resolve("haproxy-" + port + ".cfg"), configuration);
+        return start(Files.writeString(dir.resolve("haproxy-" + port + ".cfg"), configuration));
+    }
+
+    public static ChildProcess start(Path file) throws IOException {
         return ChildProcess.command(
                 List.of(Tool.HAPROXY.path(), "-db", "-f", file.toString()), Map.of("LD_LIBRARY_PATH", libraries()));
     }

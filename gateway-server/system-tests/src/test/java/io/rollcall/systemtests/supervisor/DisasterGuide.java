@@ -66,7 +66,7 @@ record DisasterGuide(StockServer server) {
         return machine.log().contains(passed);
     }
 
-    private static String block(String heading, int index) {
+    static String block(String heading, int index) {
         return CODE_BLOCK
                 .matcher(GuideText.section("servers.md", heading))
                 .results()

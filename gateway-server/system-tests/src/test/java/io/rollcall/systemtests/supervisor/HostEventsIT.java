@@ -59,7 +59,9 @@ class HostEventsIT {
                     .isOne();
             host.sh(main + event.end);
             // A defragmentation makes etcd write to its log.
-            host.sh("for round in 1 2 3 4 5 6; do etcdctl --endpoints=$HOST:2379 defrag; sleep 1; done");
+            host.sh(
+                    "cd /var/lib/rollcall-etcd/rollcall-tls; export ETCDCTL_CACERT=ca.pem ETCDCTL_CERT=member.pem ETCDCTL_KEY=member.pem;"
+                            + " for round in 1 2 3 4 5 6; do etcdctl --endpoints=$HOST:2379 defrag; sleep 1; done");
             assertThat(host.sh("pgrep -ox etcd")).as("the server's process").isEqualTo(server);
             assertThat(cluster.countReadyNodes())
                     .as("ready nodes after the event")

@@ -171,7 +171,7 @@ final class Machine {
         send(name, ProcessHandle.of(service.pid()).orElseThrow().descendants().filter(process -> process.info()
                 .command()
                 .orElse("")
-                .endsWith("/" + server.label())));
+                .matches(".*/(etcd|mariadbd|mongod)")));
     }
 
     /** Sends SIGTERM to the service's main process. */
@@ -258,9 +258,18 @@ final class Machine {
 
     /** Calls a function of {@link StockServer}, which must succeed, and returns its output. */
     List<String> call(String... function) throws InterruptedException {
-        try (ChildProcess call = begin(function)) {
+        return outputOf(begin(function), function[0]);
+    }
+
+    /** Like {@link #call}, but from the machine's own network. */
+    List<String> callOnHost(String... function) throws InterruptedException {
+        return outputOf(runOnHost(server.function(function)), function[0]);
+    }
+
+    private List<String> outputOf(ChildProcess call, String function) throws InterruptedException {
+        try (call) {
             assertThat(call.exitCode())
-                    .as("%s on node %d: %s", function[0], id, call.lines())
+                    .as("%s on node %d: %s", function, id, call.lines())
                     .isZero();
             return call.lines();
         }

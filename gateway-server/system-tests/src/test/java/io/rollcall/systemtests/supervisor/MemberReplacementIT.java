@@ -3,6 +3,7 @@ package io.rollcall.systemtests.supervisor;
 import static io.rollcall.systemtests.supervisor.ServerCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -129,6 +130,8 @@ class MemberReplacementIT {
         lagging.host().cutOff(true);
         cluster.write(primary);
         cluster.loseDisk(replaced);
+        // Otherwise, the node could still be waiting for the CA when the last member becomes unready.
+        Files.copy(primary.volume.resolve("rollcall-ca.pem"), replaced.volume.resolve("rollcall-ca.pem"));
         primary.host().cutOff(true);
         lagging.host().cutOff(false);
 

@@ -2,6 +2,9 @@ package io.rollcall.systemtests.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
+import io.rollcall.client.Node;
+import io.rollcall.systemtests.harness.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -131,6 +134,54 @@ abstract class RecipeScenarios {
             cluster.machine(2).start();
             cluster.assertReady("the replacement of an adopted machine");
         }
+    }
+
+    /** Prints the times, for a comparison with another build. */
+    @Test
+    @Tag("long")
+    void aPausedOrIsolatedMember_isUnlisted_untilItWorksAgain() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            cluster.form();
+            int leader = cluster.leader().leader().map(Node::id).orElse(1);
+            Machine follower = cluster.machine(leader % 3 + 1);
+
+            follower.signalServer("STOP");
+            awaitUnlisting(cluster, "paused");
+            follower.signalServer("CONT");
+            cluster.assertReady("a pause");
+
+            follower.host().cutOffFromOtherHosts(true);
+            awaitUnlisting(cluster, "isolated");
+            follower.host().cutOffFromOtherHosts(false);
+            cluster.assertReady("a partition");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aBusyMember_staysListed() throws Exception {
+        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
+            cluster.form();
+            Machine busy = cluster.machine(1);
+            try (ChildProcess writer = busy.begin("keep_writing", "load")) {
+                // The server gets a fifth of each half second, as under a container's CPU limit.
+                for (int period = 0; period < 60; period++) {
+                    busy.signalServer("STOP");
+                    Thread.sleep(400);
+                    busy.signalServer("CONT");
+                    Thread.sleep(100);
+                    assertThat(cluster.countReadyNodes()).isEqualTo(3);
+                }
+                assertThat(writer.lines()).anyMatch(line -> line.startsWith("acknowledged"));
+            }
+        }
+    }
+
+    private void awaitUnlisting(ServerCluster cluster, String fault) {
+        Stopwatch time = Stopwatch.createStarted();
+        ServerCluster.eventually(
+                fault, () -> assertThat(cluster.countReadyNodes()).isEqualTo(2));
+        System.out.println("The " + fault + " member of " + server().label() + " was unlisted after " + time);
     }
 
     @Test

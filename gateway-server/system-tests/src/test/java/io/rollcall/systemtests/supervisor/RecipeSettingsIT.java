@@ -71,6 +71,10 @@ class RecipeSettingsIT {
             GALERA  | in_file skip-networking                      | 78 | remove skip-networking
             GALERA  | in_file basedir=/missing                     | 75 | FATAL ERROR: Could not find
             GALERA  | server --wsrep-cluster-name=orders           | 78 | option --wsrep-cluster-name
+            GALERA  | ROLLCALL_TLS=. in_file wsrep_sst_method=mysqldump | 78 | cannot encrypt state transfers
+            GALERA  | ROLLCALL_TLS=. in_file wsrep_provider_options=socket.ssl=no | 78 | remove socket.ssl
+            MONGODB | ROLLCALL_TLS=. server --tlsMode preferTLS    | 78 | remove the setting tls
+            MONGODB | ROLLCALL_TLS=. server --keyFile key          | 78 | remove the setting keyFile
             MONGODB | server --port 5001                           | 78 | option --port
             MONGODB | server --replSet=other                       | 78 | MONGODB_REPLICA_SET
             MONGODB | in_yaml "replication: {replSetName: other}"  | 78 | MONGODB_REPLICA_SET=other

@@ -20,9 +20,13 @@ import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -203,6 +207,54 @@ class RunCommandIT {
 
         member(1, "--adopt").awaitLog("in the role restart");
         assertThat(operator.stats().bootstrapInitiated()).isTrue();
+    }
+
+    @Test
+    void s5_aJoinerReceivesTheCa_andAMemberThatLosesItWaits() throws Exception {
+        Run first = member(1).awaitReady();
+        member(2).awaitLog("received the cluster's CA").awaitReady().stop();
+        Path ca = home(2).resolve("volume/rollcall-ca.pem");
+        assertThat(ca).hasSameBinaryContentAs(home(1).resolve("volume/rollcall-ca.pem"));
+        assertThat(home(2).resolve("started"))
+                .content()
+                .contains("ROLLCALL_PEER_IDS=1\n", "ROLLCALL_TLS=/", "ROLLCALL_VIEW=/", "ROLLCALL_CREDENTIALS=/");
+        assertThat(home(2).resolve("volume/rollcall-view.json"))
+                .content()
+                .contains("\"event\":\"view\"", "127.0.0.1:7001");
+        awaitListed(1, node -> !node.metadata().toString().contains("ca-reply"));
+
+        first.stop();
+        Files.delete(ca);
+        Run second = member(2);
+        second.assertWaitsFor("a member that has the cluster's CA");
+        member(1);
+        second.awaitLog("received the cluster's CA");
+    }
+
+    private static int probe(int port, String path) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + port + path);
+        return ((HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY)).getResponseCode();
+    }
+
+    @Test
+    void theHttpPort_followsTheCheck_andFailsBeforeTheServerStops() throws Exception {
+        int port = TestPorts.reserve();
+        setCheck(1, "false");
+        Run run = member(1, "--http-port=" + port);
+        ProcessHandle server = run.server().orElseThrow();
+        assertThat(List.of(probe(port, "/ready"), probe(port, "/other"))).containsExactly(503, 404);
+
+        setCheck(1, "true");
+        await().until(() -> probe(port, "/ready") == 200);
+        assertThat(probe(port, "/leader")).isEqualTo(503);
+        setCheck(1, "echo leader 1");
+        await().until(() -> probe(port, "/leader") == 200);
+
+        run.thread.interrupt();
+        awaitListed(1, Node::unready);
+        assertThat(List.of(probe(port, "/ready"), probe(port, "/leader"))).containsOnly(503);
+        assertThat(server.isAlive()).isTrue();
+        server.destroy();
     }
 
     private List<String> volumeOption(boolean hasVolume) throws IOException {

@@ -15,6 +15,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -45,7 +46,7 @@ final class ServerCluster implements AutoCloseable {
     private final List<Machine> spares = new ArrayList<>();
     private EnrollingGateway admin;
 
-    private ServerCluster(StockServer server, Path dir, boolean hasNetwork) throws Exception {
+    private ServerCluster(StockServer server, Path dir, boolean hasNetwork, IssuanceRules rules) throws Exception {
         for (int id = 1; id <= 3; id++) {
             machines.add(new Machine(id, server, dir.resolve("m" + id)));
         }
@@ -57,7 +58,7 @@ final class ServerCluster implements AutoCloseable {
             serveAt(network.balancerAddress(), dir);
         }
         startGateway();
-        namespace = admin.newNamespace();
+        namespace = admin.newNamespace(rules);
         reader = GatewayClient.builder()
                 .enroll(admin.token(namespace, "reader/test").format(), dir.resolve("reader"))
                 .build();
@@ -78,11 +79,15 @@ final class ServerCluster implements AutoCloseable {
     }
 
     static ServerCluster onLoopback(StockServer server, Path dir) throws Exception {
-        return new ServerCluster(server, dir, false);
+        return new ServerCluster(server, dir, false, IssuanceRules.DEFAULT);
     }
 
     static ServerCluster inNetwork(StockServer server, Path dir) throws Exception {
-        return new ServerCluster(server, dir, true);
+        return inNetwork(server, dir, IssuanceRules.DEFAULT);
+    }
+
+    static ServerCluster inNetwork(StockServer server, Path dir, IssuanceRules rules) throws Exception {
+        return new ServerCluster(server, dir, true, rules);
     }
 
     private void serveAt(String address, Path dir) throws IOException {

@@ -53,7 +53,12 @@ class ServerEnvironmentIT {
 
         assertThat(output)
                 .map(String::strip)
-                .containsExactly("ROLLCALL_HOST=127.0.0.1", "ROLLCALL_NODE_ID=1", "ROLLCALL_PORT=7001");
+                .map(line -> line.replaceFirst("=/.*/alpha/", "=alpha/"))
+                .containsExactly(
+                        "ROLLCALL_CREDENTIALS=alpha/node-1",
+                        "ROLLCALL_HOST=127.0.0.1",
+                        "ROLLCALL_NODE_ID=1",
+                        "ROLLCALL_PORT=7001");
     }
 
     @Test

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  *   keys         prints the keys that this member holds
  *   identity     prints the same text on all members of one cluster
  *   backup PATH  writes a backup of the running server
+ *   replicate PEM
+ *                succeeds if a client with that certificate and key, or with none, is accepted as a member
  *   members      prints one line for each configured member (not for Galera)
  *   retire HOST  removes the member at that address (not for Galera)
  *   convention   runs the server without Rollcall: node 1 bootstraps if its disk is empty and no peer answers
@@ -74,7 +76,7 @@ enum StockServer {
         Stream<Tool> tools =
                 switch (this) {
                     case ETCD -> Stream.of(Tool.ETCD, Tool.ETCDCTL);
-                    case GALERA -> Stream.of(Tool.MARIADB, Tool.GALERA_TRANSFER);
+                    case GALERA -> Stream.of(Tool.MARIADB, Tool.GALERA_TRANSFER, Tool.STUNNEL);
                     case MONGODB -> Stream.of(Tool.MONGOD, Tool.MONGOSH);
                 };
         return System.getenv("PATH")

@@ -1,0 +1,159 @@
+package io.rollcall.cli.supervisor;
+
+import com.nimbusds.jose.EncryptionMethod;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWEAlgorithm;
+import com.nimbusds.jose.JWEHeader;
+import com.nimbusds.jose.JWEObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDHDecrypter;
+import com.nimbusds.jose.crypto.ECDHEncrypter;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import io.rollcall.issuer.Keys;
+import io.rollcall.process.SupervisorStatus;
+import java.io.IOException;
+import java.security.KeyPair;
+import java.security.interfaces.ECPublicKey;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the {@link ClusterCa} to a member that lacks it, through the nodes' metadata (S5). The requester publishes a
+ * public key whose private key exists only in its memory. Each member then publishes the CA as a JWE for that key
+ * (RFC 7518 §4.6), until the request disappears. The gateway authenticates the authors, but stores only ciphertext.
+ */
+final class CaHandover {
+    static final String REQUEST = SupervisorStatus.PREFIX + "ca-request";
+    static final String REPLY = SupervisorStatus.PREFIX + "ca-reply-";
+
+    /** Requesters take turns, so that none can block the others or exhaust this node's write quota. */
+    static final Duration TURN = Duration.ofSeconds(3);
+
+    /** The gateway's limit for one metadata value. */
+    private static final int PART_LENGTH = 1024;
+
+    private final ClusterCa ca;
+    private final Consumer<String> log;
+    private final Map<String, String> reply = new HashMap<>();
+
+    private @Nullable ECKey ownKey;
+    private int servedNode = -1;
+    private String servedRequest = "";
+    private Duration turnEndsAt = Duration.ZERO;
+
+    CaHandover(ClusterCa ca, Consumer<String> log) {
+        this.ca = ca;
+        this.log = log;
+    }
+
+    /** Requests the CA or answers a request, and returns the metadata to publish. */
+    Map<String, String> advance(Decision decision, Duration uptime) throws IOException {
+        NavigableMap<Integer, Map<String, String>> nodes = new TreeMap<>();
+        decision.peers()
+                .orElse(Peers.NONE)
+                .members(decision.state().cluster())
+                .filter(Peers.Peer::isActive)
+                .forEach(peer -> nodes.put(peer.id(), peer.node().metadata()));
+        if (!decision.missingCa().isEmpty()) {
+            return request(decision.missingCa(), nodes);
+        }
+        ownKey = null;
+        String published = decision.status().ca();
+        return !published.isEmpty() && published.equals(ca.fingerprint()) ? answer(nodes, uptime) : Map.of();
+    }
+
+    Map<String, String> request(String fingerprint, Map<Integer, Map<String, String>> nodes) throws IOException {
+        if (ownKey == null) {
+            KeyPair pair = Keys.generate();
+            ownKey = new ECKey.Builder(Curve.P_256, (ECPublicKey) pair.getPublic())
+                    .privateKey(pair.getPrivate())
+                    .keyID(UUID.randomUUID().toString())
+                    .build();
+        }
+        List<Integer> invalid = new ArrayList<>();
+        for (Map.Entry<Integer, Map<String, String>> node : nodes.entrySet()) {
+            try {
+                Optional<byte[]> received = decrypt(node.getValue(), ownKey);
+                if (received.isPresent()
+                        && ClusterCa.fingerprintOf(received.get()).equals(fingerprint)) {
+                    ca.store(received.get());
+                    log.accept("received the cluster's CA " + fingerprint + " from node " + node.getKey());
+                    return Map.of();
+                }
+            } catch (ParseException | JOSEException | RuntimeException e) { // A node can publish any text.
+                invalid.add(node.getKey());
+            }
+        }
+        if (!invalid.isEmpty()) {
+            log.accept("ignoring an invalid copy of the cluster's CA from the nodes " + invalid);
+        }
+        return Map.of(REQUEST, ownKey.toPublicJWK().toJSONString());
+    }
+
+    /** Returns empty if the node has published nothing for this key. */
+    private static Optional<byte[]> decrypt(Map<String, String> metadata, ECKey key)
+            throws ParseException, JOSEException {
+        StringBuilder text = new StringBuilder();
+        for (int part = 0; metadata.containsKey(REPLY + part); part++) {
+            text.append(metadata.get(REPLY + part));
+        }
+        JWEObject message = text.isEmpty() ? null : JWEObject.parse(text.toString());
+        if (message == null
+                || !key.getKeyID().equals(message.getHeader().getKeyID())
+                || message.getHeader().getCompressionAlgorithm() != null) {
+            return Optional.empty();
+        }
+        message.decrypt(new ECDHDecrypter(key));
+        return Optional.of(message.getPayload().toBytes());
+    }
+
+    Map<String, String> answer(Map<Integer, Map<String, String>> nodes, Duration uptime) {
+        NavigableMap<Integer, String> requests = new TreeMap<>();
+        nodes.forEach((id, metadata) -> requests.compute(id, (key, absent) -> metadata.get(REQUEST)));
+        if (!servedRequest.equals(requests.get(servedNode))) {
+            reply.clear();
+            servedRequest = "";
+        }
+        if (!requests.isEmpty() && uptime.compareTo(turnEndsAt) >= 0) {
+            var next = Objects.requireNonNullElse(requests.higherEntry(servedNode), requests.firstEntry());
+            turnEndsAt = uptime.plus(TURN);
+            servedNode = next.getKey();
+            if (!servedRequest.equals(next.getValue())) {
+                servedRequest = next.getValue();
+                encryptReply();
+            }
+        }
+        return Map.copyOf(reply);
+    }
+
+    private void encryptReply() {
+        reply.clear();
+        try {
+            ECKey key = ECKey.parse(servedRequest);
+            JWEHeader header = new JWEHeader.Builder(JWEAlgorithm.ECDH_ES, EncryptionMethod.A256GCM)
+                    .keyID(key.getKeyID())
+                    .build();
+            JWEObject message = new JWEObject(header, new Payload(ca.content()));
+            message.encrypt(new ECDHEncrypter(key));
+            String text = message.serialize();
+            for (int start = 0; start < text.length(); start += PART_LENGTH) {
+                reply.put(REPLY + reply.size(), text.substring(start, Math.min(start + PART_LENGTH, text.length())));
+            }
+            log.accept("passing the cluster's CA to node " + servedNode);
+        } catch (ParseException | JOSEException | RuntimeException e) { // A node can publish any text.
+            log.accept("ignoring an invalid request for the cluster's CA from node " + servedNode);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.rollcall.cli.supervisor;
+
+import io.rollcall.file.DurableFiles;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.PemText;
+import io.rollcall.pem.CertificateChain;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.util.IPAddress;
+
+/**
+ * The CA with which the members of one cluster authenticate each other (S5). It is independent of the node credentials,
+ * which can expire while the gateway is down. Each member has these files on its volume:
+ *
+ * <pre>
+ *   rollcall-ca.pem             the CA. Its first key signs, and all of its certificates are trusted.
+ *   rollcall-tls/ca.pem         those certificates
+ *   rollcall-tls/member.pem     this member's certificate and key
+ *   rollcall-tls/allow-clients  created by a recipe whose server can distinguish an application from a member
+ * </pre>
+ */
+public final class ClusterCa {
+    /** Has room for two P-256 CAs, and fits into a node's metadata when it is encrypted. */
+    private static final int MAX_BYTES = 4096;
+
+    /** Nothing renews these certificates, so they must outlast the cluster. */
+    private static final Duration LIFETIME = Duration.ofDays(36_500);
+
+    private static final Duration CLOCK_SKEW = Duration.ofDays(1);
+
+    /** MongoDB recognizes members by the unit. etcd takes the common name as the user, who must manage members. */
+    private static final String MEMBER_SUBJECT = "O=Rollcall,OU=member,CN=root";
+
+    private static final String MEMBER_NAME = "member.rollcall.internal";
+
+    private final Path file;
+    private final Path directory;
+    private byte[] content;
+
+    /** Reads the CA, if the volume has one. A later change of the file takes effect at the supervisor's next start. */
+    public ClusterCa(Path volume) throws IOException {
+        file = volume.resolve("rollcall-ca.pem");
+        directory = volume.resolve("rollcall-tls");
+        // An editor's blank lines and line endings must not change the fingerprint.
+        String text = (read(file) + "\n").replaceAll("\\s*\\n\\s*", "\n").stripLeading();
+        content = text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String read(Path source) throws IOException {
+        return Files.notExists(source) ? "" : new String(Files.readAllBytes(source), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the SHA-256 hash of the CA's file in hexadecimal, or an empty string if there is no CA. */
+    String fingerprint() {
+        return content.length == 0 ? "" : fingerprintOf(content);
+    }
+
+    static String fingerprintOf(byte[] content) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    byte[] content() {
+        return content.clone();
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    void create(String clusterId) throws IOException {
+        Instant now = Instant.now();
+        CertificateSpec spec = CertificateSpec.authority("CN=Rollcall cluster " + clusterId)
+                .validity(now.minus(CLOCK_SKEW), now.plus(LIFETIME));
+        Credential ca = CertificateAuthority.selfSigned(spec, Clock.systemUTC()).credential();
+        store((ca.keyPem() + ca.certificatePem()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    void store(byte[] next) throws IOException {
+        DurableFiles.write(file, next, permissions("rw-------"));
+        content = next.clone();
+    }
+
+    /** Issues the member's certificate, unless it is current. A member must be able to restart on a full disk. */
+    void certifyMember(String host) throws IOException {
+        Path member = directory.resolve("member.pem");
+        String stored = read(member);
+        String trusted = trustedText();
+        if (stored.equals(withChecksum(host, stored.substring(stored.indexOf('\n') + 1)))
+                && read(directory.resolve("ca.pem")).equals(trusted)) {
+            return;
+        }
+        CertificateSpec spec = CertificateSpec.server(MEMBER_SUBJECT)
+                .purposes(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth)
+                .host(MEMBER_NAME);
+        Credential issued = issue(IPAddress.isValid(host) ? spec.address(host) : spec.host(host));
+        Files.createDirectories(directory, permissions("rwx------"));
+        write(directory.resolve("ca.pem"), trusted, "rw-r--r--");
+        write(member, withChecksum(host, issued.certificatePem() + issued.keyPem()), "rw-------");
+    }
+
+    /** The added line reveals a damaged file, another host and another CA. Servers ignore it (RFC 7468 §2). */
+    private String withChecksum(String host, String pem) {
+        return "Checksum " + fingerprintOf((host + fingerprint() + pem).getBytes(StandardCharsets.UTF_8)) + "\n" + pem;
+    }
+
+    /**
+     * Writes what an application needs into a new directory, and returns the files' names. An application gets a
+     * certificate only if the recipe allows that, because Galera would accept it as a member.
+     *
+     * @param user the certificate's common name
+     */
+    public List<String> writeClientFiles(Path target, String user) throws IOException {
+        if (!user.matches("[\\w.@-]{1,64}")) {
+            throw new IllegalArgumentException("--user: expected up to 64 letters, digits or characters from _.@-");
+        } else if (content.length == 0 || Files.notExists(directory)) {
+            throw SupervisorException.refused("no server has used " + file
+                    + "; check the path, and wait until the member is ready. An adopted cluster has no such CA");
+        }
+        String trusted = trustedText();
+        if (!target.toFile().mkdirs()) {
+            throw new IllegalArgumentException("cannot create " + target + "; name a new directory in a writable one");
+        }
+        write(target.resolve("ca.pem"), trusted, "rw-r--r--");
+        if (Files.notExists(directory.resolve("allow-clients"))) {
+            return List.of("ca.pem");
+        }
+        Credential issued = issue(CertificateSpec.client("CN=" + user, "urn:rollcall:application"));
+        write(target.resolve("cert.pem"), issued.certificatePem(), "rw-r--r--");
+        write(target.resolve("key.pem"), issued.keyPem(), "rw-------");
+        return List.of("ca.pem", "cert.pem", "key.pem");
+    }
+
+    private Credential issue(CertificateSpec spec) {
+        Credential ca = parse().signer();
+        Instant notBefore = ca.certificate().getNotBefore().toInstant();
+        Instant notAfter = ca.certificate().getNotAfter().toInstant();
+        return new CertificateAuthority(ca, Clock.systemUTC()).certificate(spec.validity(notBefore, notAfter));
+    }
+
+    private String trustedText() {
+        return parse().trusted().stream().map(PemText::of).collect(Collectors.joining());
+    }
+
+    private record Parsed(Credential signer, List<X509Certificate> trusted) {}
+
+    private Parsed parse() {
+        if (content.length > MAX_BYTES) {
+            throw unusable("has more than " + MAX_BYTES + " bytes");
+        }
+        try {
+            String firstKey = new String(content, StandardCharsets.UTF_8).split("(?<=END PRIVATE KEY-----)", 2)[0];
+            PrivateKey key = Pem.privateKey(firstKey.getBytes(StandardCharsets.UTF_8));
+            List<X509Certificate> trusted = Pem.certificates(content);
+            CertificateChain chain = CertificateChain.of(trusted, key)
+                    .orElseThrow(() -> unusable("has no certificate for its first key"));
+            return new Parsed(new Credential(key, chain.path().get(0)), trusted);
+        } catch (PemException e) {
+            throw unusable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private SupervisorException unusable(String problem) {
+        return SupervisorException.refused(
+                file + " " + problem + "; correct it, or move it away and restart to receive the others' CA");
+    }
+
+    private static void write(Path target, String text, String mode) throws IOException {
+        DurableFiles.write(target, text.getBytes(StandardCharsets.UTF_8), permissions(mode));
+    }
+
+    private static FileAttribute<?> permissions(String mode) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
+    }
+}

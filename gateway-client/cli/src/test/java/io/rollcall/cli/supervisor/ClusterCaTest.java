@@ -1,0 +1,87 @@
+package io.rollcall.cli.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterCaTest {
+    @TempDir
+    private Path dir;
+
+    private ClusterCa ca;
+
+    @BeforeEach
+    void create() throws IOException {
+        ca = new ClusterCa(dir);
+        ca.create("test");
+        ca.certifyMember("fd00::1");
+    }
+
+    @Test
+    void theMembersCertificate_isKept_untilTheHostOrTheCaChanges() throws IOException {
+        String first = certify("fd00::1");
+        assertThat(certify("fd00::1")).isEqualTo(first);
+
+        String moved = certify("db1");
+        assertThat(moved).isNotEqualTo(first);
+
+        ca.create("test");
+        assertThat(certify("db1")).isNotEqualTo(moved);
+    }
+
+    private String certify(String host) throws IOException {
+        new ClusterCa(dir).certifyMember(host);
+        return Files.readString(ca.directory().resolve("member.pem"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"member.pem, 0", "member.pem, 400", "ca.pem, 0", "ca.pem, 400"})
+    void aTruncatedFile_isWrittenAgain(String name, int length) throws IOException {
+        Path file = ca.directory().resolve(name);
+        Files.writeString(file, Files.readString(file).substring(0, length));
+
+        certify("fd00::1");
+
+        assertThat(file).content().contains("END CERTIFICATE");
+    }
+
+    @Test
+    void whitespace_doesNotChangeTheFingerprint() throws IOException {
+        Path file = dir.resolve("rollcall-ca.pem");
+        String text = Files.readString(file);
+        for (String pasted : List.of(text + "\n", text.strip(), text.replace("\n", "\r\n"), text.indent(2))) {
+            Files.writeString(file, pasted);
+            assertThat(new ClusterCa(dir).fingerprint()).isEqualTo(ca.fingerprint());
+        }
+    }
+
+    @Test
+    void aFailedExport_createsAndReplacesNothing() throws IOException {
+        assertThatThrownBy(() -> ca.writeClientFiles(dir, "app")).hasMessageContaining("name a new directory");
+
+        ca.store(Arrays.copyOf(ca.content(), 400));
+        assertThatThrownBy(() -> ca.writeClientFiles(dir.resolve("a"), "app")).hasMessageContaining("correct it");
+        assertThat(dir.resolve("a")).doesNotExist();
+    }
+
+    @Test
+    void s5_anApplication_getsACertificate_onlyIfTheRecipeAllowsIt() throws IOException {
+        assertThat(ca.writeClientFiles(dir.resolve("a"), "app")).containsExactly("ca.pem");
+        assertThat(dir.resolve("a/ca.pem")).content().doesNotContain("PRIVATE");
+
+        Files.createFile(ca.directory().resolve("allow-clients"));
+        assertThat(ca.writeClientFiles(dir.resolve("b"), "app")).contains("cert.pem", "key.pem");
+        assertThatThrownBy(() -> ca.writeClientFiles(dir.resolve("c"), "a,OU=b"))
+                .hasMessageContaining("--user");
+    }
+}
