@@ -78,15 +78,15 @@ class NodePagesTest extends GatewayConsoleTest {
     @Test
     void refresh_isRenderedOnce_forViewersWithTheSameAccess() throws IOException {
         fixture.register("alpha", 7, nodes(200));
-        Browser other = fixture.signedIn();
-        Browser limited = fixture.signedIn("anna", "viewer", "alpha");
-        fixture.awaitAnnounced(browser, "beta");
+        Browser other = fixture.signedIn("ben", "viewer", "alpha");
+        Browser operator = fixture.signedIn("olga", "operator", "alpha");
+        continueAsViewerOfAlpha();
         String first = fragment("/namespaces/alpha");
         fixture.gateway.passSeconds(3); // A new rendering shows older heartbeats.
         assertThat(other.get("/namespaces/alpha", "HX-Request", "true").body())
                 .isEqualTo(first)
                 .doesNotContain("3.0 s ago");
-        assertThat(limited.get("/namespaces/alpha", "HX-Request", "true").body())
+        assertThat(operator.get("/namespaces/alpha", "HX-Request", "true").body())
                 .as("a viewer with different access gets a separate rendering")
                 .contains("3.0 s ago");
     }
@@ -94,7 +94,7 @@ class NodePagesTest extends GatewayConsoleTest {
     @Test
     void refresh_afterAPageLoad_reusesThatRendering() throws IOException {
         fixture.register("alpha", 7, nodes(3));
-        fixture.awaitAnnounced(browser, "beta");
+        continueAsViewerOfAlpha();
         assertThat(fragment("/namespaces/alpha")).doesNotContain("3.0 s ago");
         fixture.gateway.passSeconds(3);
         assertThat(browser.get("/namespaces/alpha").body()).contains("3.0 s ago");
@@ -110,8 +110,9 @@ class NodePagesTest extends GatewayConsoleTest {
     @Test
     void refresh_returnsOnlyMissingParts_compressedOrNot() throws IOException {
         fixture.register("alpha", 7, nodes(3));
-        fixture.awaitAnnounced(browser, "beta");
+        continueAsViewerOfAlpha();
         String full = fragment("/namespaces/alpha");
+        fixture.awaitAnnounced(fixture.signedIn(), "beta"); // Events outside alpha must not affect this test.
         String shown = Pattern.compile("data-hash=\"([0-9a-f]+)\"")
                 .matcher(full.substring(0, full.indexOf("id=\"namespace-nodes\"")))
                 .results()
@@ -123,6 +124,16 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(browser.getGzipped("/namespaces/alpha", "HX-Request", "true"))
                 .isEqualTo(full);
         assertThat(browser.getGzipped("/namespaces/alpha", partialHeaders)).isEqualTo(rest);
+    }
+
+    /**
+     * Switches to a user whose cached pages stay valid until alpha changes. Any event of the gateway invalidates the
+     * administrator's pages, and a test cannot rule out such an event.
+     */
+    private void continueAsViewerOfAlpha() throws IOException {
+        Browser viewer = fixture.signedIn("anna", "viewer", "alpha");
+        fixture.awaitAnnounced(browser, "beta");
+        browser = viewer;
     }
 
     @Test
