@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that {@code scripts/test} does not lose the failure of a phase that runs in a subshell, beside another. */
+/** Checks that {@code scripts/test} does not report success for tests that have failed or have not run. */
 class TestScriptIT {
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -37,6 +37,21 @@ class TestScriptIT {
         try (ChildProcess run = ChildProcess.command(List.of("bash", script.toString(), "--quick"), Map.of())) {
             assertThat(run.exitCode()).isEqualTo(1);
             assertThat(run.lines()).contains("  FAILED the phase \"" + phase + "\"");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            --part,               needs one of these names: unit
+            --part uni,           needs one of these names: unit
+            --part unit --quick,  cannot be combined
+            --part unit ReloadIT, cannot be combined
+            """)
+    void anInvalidChoiceOfParts_isRefused(String arguments, String message) throws Exception {
+        String script = Checkout.path("scripts/test").toString();
+        try (ChildProcess run = ChildProcess.command(List.of("bash", "-c", "\"$0\" " + arguments, script), Map.of())) {
+            assertThat(run.exitCode()).isEqualTo(2);
+            assertThat(run.lines()).singleElement().asString().contains(message);
         }
     }
 }
