@@ -46,7 +46,7 @@ jobs:
           path: target/dist
           if-no-files-found: error
 
-  # Only this job can write to the repository, and it runs none of the build's code.
+  # Only this job can write to the repository or sign, and it runs none of the build's code.
   attach:
     name: Attach the files to a draft release
     needs: [test, build]
@@ -54,15 +54,22 @@ jobs:
     timeout-minutes: 15
     permissions:
       contents: write
+      id-token: write
+      attestations: write
     steps:
       - uses: actions/download-artifact@v4
         with:
           name: release
+      - name: Verify the files
+        run: sha256sum --check SHA256SUMS
+      - name: Attest which commit and workflow built the files
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-checksums: SHA256SUMS
       - name: Create the draft
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          sha256sum --check SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Rollcall ${GITHUB_REF_NAME#v}" \
             --notes "CHANGELOG.md lists the changes." rollcall* SHA256SUMS
