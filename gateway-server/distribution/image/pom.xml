@@ -78,7 +78,7 @@
               </permission>
               <permission>
                 <!-- A new volume inherits this mode. Container engines run a uid that has no account with gid 0. -->
-                <file>/var/lib/rollcall</file>
+                <file>{/etc/rollcall,/var/lib/rollcall}</file>
                 <mode>770</mode>
               </permission>
             </permissions>

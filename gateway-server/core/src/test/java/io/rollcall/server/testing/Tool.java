@@ -33,6 +33,7 @@ public enum Tool {
     MONGOSH("mongosh", "mongodb-mongosh"),
     NSENTER("nsenter", "util-linux"),
     OPENSSL("openssl", "openssl"),
+    PODMAN("podman", "podman crun"),
     PRLIMIT("prlimit", "util-linux"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),

@@ -1,0 +1,76 @@
+package io.rollcall.systemtests.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.systemtests.harness.GuideText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the released image under podman, with the commands of the production guide. */
+@Tag("long")
+class ContainerGuideIT {
+    private PodmanHost host;
+
+    @BeforeEach
+    void createHost(@TempDir Path dir) throws IOException {
+        Path image = Distribution.released("rollcall-image-VERSION.tar");
+        Files.createSymbolicLink(dir.resolve(image.getFileName()), image);
+        host = new PodmanHost(dir);
+    }
+
+    @AfterEach
+    void close() {
+        if (host != null) {
+            host.close();
+        }
+    }
+
+    @Test
+    void theGuidesContainer_enrollsTwoTenants_andItsVolumesOutliveIt() throws Exception {
+        List<String> tenants = List.of("alpha", "beta");
+        startGateway();
+        for (String tenant : tenants) {
+            host.run("""
+                    podman exec gateway rollcall namespace create %1$s
+                    rollcall enroll "$(podman exec gateway rollcall join-token create %1$s)" --credentials %1$s
+                    """.formatted(tenant));
+        }
+        assertThat(host.run("podman exec gateway cat /proc/1/status")).anyMatch(line -> line.startsWith("Uid:\t65532"));
+        assertThat(host.run("podman logs gateway")).noneMatch(line -> line.matches(".*(ERROR|Read-only|other users).*"));
+        assertThat(host.run("podman stop --time 120 gateway; podman inspect --format '{{.State.ExitCode}}' gateway"))
+                .endsWith("0");
+
+        host.run("podman rm gateway");
+        startGateway();
+        for (String tenant : tenants) {
+            host.run("rollcall doctor --credentials " + tenant);
+        }
+    }
+
+    /** The chart's maintenance mode runs this command, and the operator then executes the restore beside it. */
+    @Test
+    void anIdleContainer_executesCommands() throws Exception {
+        assertThat(host.run("""
+                podman load --input rollcall-image-%1$s.tar >/dev/null
+                podman run --detach --name idle --network none --entrypoint sleep rollcall:%1$s infinity
+                podman exec idle rollcall-gateway version
+                """.formatted(Distribution.VERSION))).anyMatch(line -> line.contains(Distribution.VERSION));
+    }
+
+    private void startGateway() throws Exception {
+        String commands = GuideText.section("production.md", "In a container").split("```.*\n")[1];
+        host.run(commands.replace("VERSION", Distribution.VERSION));
+        await().pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() ->
+                        assertThat(host.run("podman logs gateway")).anyMatch(line -> line.startsWith("Gateway ready:")));
+    }
+}
