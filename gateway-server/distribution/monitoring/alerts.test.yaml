@@ -175,7 +175,7 @@ tests:
           - exp_labels: {job: rollcall, severity: critical, namespace: gateway, type: etcd_space}
             exp_annotations:
               summary: The alarm etcd_space (gateway) is active on 2 gateway(s).
-              runbook: docs/guides/troubleshooting.md#rollcallcriticalalarm
+              runbook: docs/reference/metrics.md#rollcallcriticalalarm
 
   - name: the old CAs expire, and gateway b lacks beta's new CA
     interval: 1m

@@ -13,7 +13,7 @@ groups:
           severity: critical
         annotations:
           summary: Prometheus cannot scrape any Rollcall gateway.
-          runbook: docs/guides/troubleshooting.md#rollcallunavailable
+          runbook: docs/reference/metrics.md#rollcallunavailable
 
       - alert: RollcallGatewayDown
         expr: up{job="rollcall"} == 0 and on (job) up{job="rollcall"} == 1
@@ -22,7 +22,7 @@ groups:
           severity: warning
         annotations:
           summary: Prometheus cannot scrape the gateway {{ $labels.instance }}, but other gateways are running.
-          runbook: docs/guides/troubleshooting.md#rollcallgatewaydown
+          runbook: docs/reference/metrics.md#rollcallgatewaydown
 
       - alert: RollcallStoreUnwritable
         expr: count by (job) (rollcall_store_writable{job="rollcall"} == 0)
@@ -31,7 +31,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value }} gateway(s) cannot store changes and refuse writes.'
-          runbook: docs/guides/troubleshooting.md#rollcallstoreunwritable
+          runbook: docs/reference/metrics.md#rollcallstoreunwritable
 
       # Failed calls are subtracted from the slow calls, because the gateway delays some refusals on purpose.
       - alert: RollcallSlowCalls
@@ -49,7 +49,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value | humanizePercentage }} of the calls to a method of {{ $labels.instance }} take over 0.5 s.'
-          runbook: docs/guides/troubleshooting.md#rollcallslowcalls
+          runbook: docs/reference/metrics.md#rollcallslowcalls
 
       - alert: RollcallHeapAlmostFull
         expr: jvm_gc_live_data_size_bytes{job="rollcall"} / (jvm_gc_max_data_size_bytes{job="rollcall"} > 0) > 0.85
@@ -58,7 +58,7 @@ groups:
           severity: warning
         annotations:
           summary: The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full after garbage collection.
-          runbook: docs/guides/troubleshooting.md#rollcallheapalmostfull
+          runbook: docs/reference/metrics.md#rollcallheapalmostfull
 
       - alert: RollcallFileDescriptorsLow
         expr: process_files_open_files{job="rollcall"} / process_files_max_files{job="rollcall"} > 0.8
@@ -67,7 +67,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
-          runbook: docs/guides/troubleshooting.md#rollcallfiledescriptorslow
+          runbook: docs/reference/metrics.md#rollcallfiledescriptorslow
 
   # RollcallAlarm covers every type that the other two alarm rules do not name, including types of later versions.
   # The exception is ca_expired, which RollcallAllCasExpired replaces.
@@ -84,7 +84,7 @@ groups:
           severity: critical
         annotations:
           summary: The alarm {{ $labels.type }} ({{ $labels.namespace }}) is active on {{ $value }} gateway(s).
-          runbook: docs/guides/troubleshooting.md#rollcallcriticalalarm
+          runbook: docs/reference/metrics.md#rollcallcriticalalarm
 
       - alert: RollcallAlarm
         expr: |
@@ -98,7 +98,7 @@ groups:
           severity: warning
         annotations:
           summary: The alarm {{ $labels.type }} ({{ $labels.namespace }}) is active on {{ $value }} gateway(s).
-          runbook: docs/guides/troubleshooting.md#rollcallalarm
+          runbook: docs/reference/metrics.md#rollcallalarm
 
       # The gateway raises these alarms relative to each credential's lifetime. A fixed threshold on the expiry metrics
       # would always fire for short-lived credentials.
@@ -109,7 +109,7 @@ groups:
           severity: warning
         annotations:
           summary: Credentials of {{ $labels.namespace }} are overdue for renewal (alarm {{ $labels.type }}).
-          runbook: docs/guides/troubleshooting.md#rollcallcredentialsexpiring
+          runbook: docs/reference/metrics.md#rollcallcredentialsexpiring
 
       # After a rotation, the old CA expires harmlessly. Only the CA that expires last matters.
       - alert: RollcallAllCasExpired
@@ -119,7 +119,7 @@ groups:
           severity: critical
         annotations:
           summary: Every CA in {{ $labels.setting }} ({{ $labels.namespace }}) has expired.
-          runbook: docs/guides/troubleshooting.md#rollcallallcasexpired
+          runbook: docs/reference/metrics.md#rollcallallcasexpired
 
   - name: rollcall-tenants
     rules:
@@ -134,7 +134,7 @@ groups:
           severity: critical
         annotations:
           summary: The cluster {{ $labels.namespace }} is down. Run "rollcall status {{ $labels.namespace }}".
-          runbook: docs/guides/troubleshooting.md#rollcallclusterdown
+          runbook: docs/reference/metrics.md#rollcallclusterdown
 
       # The rule measures each fault by itself, so a rolling restart can take any time while no member takes eight minutes.
       # The second term covers a slow restart loop, in which one fault keeps returning.
@@ -152,7 +152,7 @@ groups:
           severity: warning
         annotations:
           summary: The cluster {{ $labels.namespace }} is degraded. Run "rollcall status {{ $labels.namespace }}".
-          runbook: docs/guides/troubleshooting.md#rollcallclusterdegraded
+          runbook: docs/reference/metrics.md#rollcallclusterdegraded
 
       - alert: RollcallClusterStillForming
         expr: max by (job, namespace) (rollcall_health{job="rollcall", health="forming"})
@@ -161,7 +161,7 @@ groups:
           severity: warning
         annotations:
           summary: Nodes of {{ $labels.namespace }} have been joining for an hour.
-          runbook: docs/guides/troubleshooting.md#rollcallclusterstillforming
+          runbook: docs/reference/metrics.md#rollcallclusterstillforming
 
       # Handshake failures that a port scanner causes, such as certificate_missing, are not counted. Neither are
       # TOKEN_EXPIRED and CERTIFICATE_REQUIRED, with which the gateway closes streams even after a timely renewal.
@@ -182,7 +182,7 @@ groups:
           severity: warning
         annotations:
           summary: Callers are refused {{ $value | printf "%.1f" }} times per second with the reason {{ $labels.reason }}.
-          runbook: docs/guides/troubleshooting.md#rollcallcredentialsrefused
+          runbook: docs/reference/metrics.md#rollcallcredentialsrefused
 
       - alert: RollcallQuotaReached
         expr: |
@@ -196,7 +196,7 @@ groups:
           severity: warning
         annotations:
           summary: Calls have been refused with the reason {{ $labels.reason }} for 15 minutes.
-          runbook: docs/guides/troubleshooting.md#rollcallquotareached
+          runbook: docs/reference/metrics.md#rollcallquotareached
 
   - name: rollcall-gateway-cluster
     rules:
@@ -208,7 +208,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value }} of 64 slots have no owner, so their namespaces cannot write or renew leases.'
-          runbook: docs/guides/troubleshooting.md#rollcallslotswithoutowner
+          runbook: docs/reference/metrics.md#rollcallslotswithoutowner
 
       - alert: RollcallFrequentFailovers
         expr: max by (job) (changes(rollcall_cluster_slot_takeovers_total{job="rollcall", cause="failover"}[1h])) >= 3
@@ -216,4 +216,4 @@ groups:
           severity: warning
         annotations:
           summary: A gateway has taken over from a failed gateway {{ $value }} times within an hour.
-          runbook: docs/guides/troubleshooting.md#rollcallfrequentfailovers
+          runbook: docs/reference/metrics.md#rollcallfrequentfailovers

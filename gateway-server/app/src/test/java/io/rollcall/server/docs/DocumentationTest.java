@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 class DocumentationTest {
     private static final int MAX_README_WORDS = 900;
-    private static final int MAX_PAGES = 30;
+    private static final int MAX_PAGES = 24;
     private static final int MAX_WORDS = 38_000;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
@@ -35,6 +35,7 @@ class DocumentationTest {
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
     private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPSH]\\d)[),]");
     private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d)\\*\\*");
+    private static final Pattern TEST_LINK = Pattern.compile("\\[`(\\w+)`]\\([^)]*/src/test/[^)]*/\\1\\.java\\)");
     private static final Pattern UNCHECKED_DIRECTORY = Pattern.compile("\\$\\{?\\w+_DIR}?\"?/");
 
     private static List<SourceFile> files;
@@ -59,6 +60,19 @@ class DocumentationTest {
         }
         assertThat(count).isGreaterThan(100);
         assertThat(broken).isEmpty();
+    }
+
+    /** The test of the links cannot notice that a test was deleted unless its name is a link. */
+    @Test
+    void everyThreat_linksToItsTests() throws IOException {
+        String page = Files.readString(Checkout.path("docs/reference/security.md"));
+        List<String> tests = page.substring(page.indexOf("\n## Threats and mitigations\n"))
+                .lines()
+                .filter(line -> line.startsWith("| ") && !line.startsWith("| Threat |"))
+                .flatMap(row -> Stream.of(row.split("\\|", -1)[3].strip().split(", ", -1)))
+                .toList();
+
+        assertThat(tests).isNotEmpty().allMatch(TEST_LINK.asMatchPredicate());
     }
 
     @Test
@@ -114,12 +128,11 @@ class DocumentationTest {
     void manual_staysShort() {
         List<SourceFile> pages = filesEndingWith(".md")
                 .filter(page -> page.name().startsWith("docs/"))
-                .filter(page -> !page.name().endsWith("reference/commands.md")) // It repeats the output of --help.
+                .filter(page -> !page.name().startsWith("docs/reference/")) // These are looked up, not read.
                 .toList();
 
         assertThat(pages.size()).isBetween(1, MAX_PAGES);
         assertThat(pages.stream()
-                        .filter(page -> !page.name().startsWith("docs/reference/")) // These are looked up, not read.
                         .mapToInt(page -> page.text().split("\\s+", -1).length)
                         .sum())
                 .isLessThanOrEqualTo(MAX_WORDS);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the alert rules and the dashboard with promtool, and compares the rules with the runbook. */
 class MonitoringFilesIT {
-    private static final String RUNBOOK = "docs/guides/troubleshooting.md";
+    private static final String RUNBOOK = "docs/reference/metrics.md";
     private static final Pattern TYPE_MATCHER = Pattern.compile("type([=!])~\"(.*)\"");
 
     private static String promtool(String command, Path file) throws Exception {
@@ -90,7 +90,7 @@ class MonitoringFilesIT {
     void everyAlarmType_causesExactlyOneAlert_whoseSectionLinksToAdvice() throws IOException {
         List<JsonNode> rules = MonitoringFiles.rules();
         Map<String, String> runbook = runbook();
-        String reference = Files.readString(Checkout.path("docs/reference/metrics.md"));
+        String reference = Files.readString(Checkout.path(RUNBOOK));
 
         // One expired CA is harmless, and RollcallAllCasExpired reports the last one.
         for (AlarmType alarm : EnumSet.complementOf(EnumSet.of(AlarmType.CA_EXPIRED))) {
@@ -98,7 +98,7 @@ class MonitoringFilesIT {
             List<JsonNode> matching =
                     rules.stream().filter(rule -> selectsAlarm(rule, type)).toList();
             assertThat(matching).as("the rules for %s", type).hasSize(1);
-            assertThat(runbook.get(name(matching.get(0)))).contains("(../reference/metrics.md#alarms)");
+            assertThat(runbook.get(name(matching.get(0)))).contains("(#alarms)");
             assertThat(reference)
                     .as("a table row for %s, with a second sentence for the remedy", type)
                     .containsPattern("(?m)^\\| `" + type + "` \\| .+\\. [A-Z]");
