@@ -59,7 +59,8 @@ public final class Setting<T> {
             "store",
             "sqlite",
             List.of("sqlite", "etcd", "memory"),
-            "Storage backend. Several gateways can share 'etcd', and 'memory' is lost on restart.");
+            "Storage backend. The 'sqlite' store is kept in data-dir, the 'etcd' store can be shared by several"
+                    + " gateways, and the 'memory' store is lost on restart.");
     public static final Setting<String> LOG_LEVEL = new Setting<>(
                     "log-level",
                     "info",
@@ -68,7 +69,7 @@ public final class Setting<T> {
                     "TEXT")
             .reloadable();
     public static final Setting<String> LOG_FORMAT =
-            oneOf("log-format", "text", List.of("text", "json"), "Format of the log on standard error.");
+            oneOf("log-format", "text", List.of("text", "json"), "Format of the log on standard error. With json, each line is one JSON object.");
     public static final Setting<Boolean> DEV = flag(
                     "dev", "Accept development CAs, and allow etcd without TLS. Never use it in production.")
             .reloadable();
@@ -95,8 +96,8 @@ public final class Setting<T> {
             "proxy-protocol-ports",
             "node",
             port -> oneOf(port, List.of("node", "console", "enroll")),
-            "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only"
-                    + " if the load balancers add a header to every connection to it.");
+            "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only if"
+                    + " the load balancers add a header to every client connection that they forward to it.");
 
     // TLS and authentication
 
@@ -113,8 +114,8 @@ public final class Setting<T> {
             .reloadable();
     public static final Setting<Optional<Path>> TLS_CA = optionalPath(
             "tls-ca",
-            "PEM file with the CAs with which enrolled nodes verify the gateway. Changes are reloaded. Required if"
-                    + " master-key-file is set.");
+            "PEM file with the CAs that verify the gateway's certificate. Nodes receive them when they enroll. The"
+                    + " file is reloaded when it changes. Required if master-key-file is set.");
     /** The value is empty if the gateway issues none of its own certificates. */
     public static final Setting<Optional<Path>> TLS_CA_KEY_FILE = optionalPath(
             "tls-ca-key-file",
@@ -125,7 +126,8 @@ public final class Setting<T> {
                     "force-tls-ca",
                     "ID",
                     text -> text,
-                    "ID of a CA whose server certificate is used even if that locks out enrolled nodes.")
+                    "ID of a CA whose server certificate is used even if that locks out enrolled nodes. The message"
+                            + " that refuses the certificate contains the ID.")
             .reloadable();
     public static final Setting<String> TLS_MIN_VERSION = oneOf(
                     "tls-min-version", "1.2", List.of("1.2", "1.3"), "Minimum TLS version accepted on the node port.")
@@ -143,7 +145,8 @@ public final class Setting<T> {
                     "1h",
                     "1s",
                     "366d",
-                    "Maximum lifetime of a token, measured from both its iat claim and the current time.")
+                    "Maximum lifetime of a token. A token is refused if its exp claim is more than this long after"
+                            + " either its iat claim or the current time.")
             .clusterWide()
             .reloadable();
     public static final Setting<Duration> JWKS_REFRESH = duration(
@@ -178,8 +181,8 @@ public final class Setting<T> {
                     "public-addresses",
                     "",
                     PublicAddress::parse,
-                    "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Required if"
-                            + " master-key-file is set.")
+                    "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Nodes"
+                            + " receive them with their credentials. Required if master-key-file is set.")
             .reloadable();
     public static final Setting<List<PublicAddress>> ENROLL_ADDRESSES = listOf(
                     "enroll-addresses",
@@ -196,15 +199,17 @@ public final class Setting<T> {
                     "30s",
                     "20ms",
                     "1h",
-                    "Interval at which nodes send heartbeats. If not set, a new managed namespace gets 5s.")
+                    "Interval at which nodes send heartbeats. A namespace can override it. If not set, a new managed"
+                            + " namespace gets 5s.")
             .clusterWide();
     public static final Setting<Duration> NODE_TIMEOUT = duration(
                     "node-timeout",
                     "300s",
                     "100ms",
                     Durations.format(LeaseTiming.MAX_TIMEOUT),
-                    "Time without a heartbeat after which a node fails. Must exceed heartbeat-interval. If not set,"
-                            + " a new managed namespace gets six times heartbeat-interval, but at least 30s.")
+                    "Time without a heartbeat after which a node's lease expires and the node is marked as failed."
+                            + " Must exceed heartbeat-interval. A namespace can override it. If not set, a new managed"
+                            + " namespace gets six times heartbeat-interval, but at least 30s.")
             .clusterWide();
     /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
     public static final Setting<Optional<Duration>> SUSPECT_AFTER = optional(
@@ -237,7 +242,7 @@ public final class Setting<T> {
     // Namespace quotas
 
     public static final Setting<Integer> QUOTA_NODES =
-            quota("quota-nodes", "10000", 10_000_000, "Maximum number of live nodes per namespace.");
+            quota("quota-nodes", "10000", 10_000_000, "Maximum number of live nodes per namespace, across all gateways.");
     public static final Setting<Integer> QUOTA_CONNECTIONS = quota(
             "quota-connections",
             "10000",
@@ -248,16 +253,18 @@ public final class Setting<T> {
             "quota-node-ids",
             "100000",
             100_000_000,
-            "Maximum number of distinct node ids that a namespace may ever use.");
+            "Maximum number of distinct node ids that a namespace may ever use. The limit exists because the registry"
+                    + " keeps a permanent record for every id.");
     public static final Setting<Long> QUOTA_METADATA = size(
                     "quota-metadata",
                     "16MiB",
                     "0B",
                     "4GiB",
-                    "Maximum total size of node metadata, capabilities and addresses per namespace.")
+                    "Maximum total size of node metadata, capabilities and addresses per namespace, across all"
+                            + " gateways.")
             .reloadable();
     public static final Setting<Integer> QUOTA_WRITE_RATE =
-            quota("quota-write-rate", "200", 10_000_000, "Maximum writes per second per namespace.");
+            quota("quota-write-rate", "200", 10_000_000, "Maximum writes per second per namespace, across all gateways.");
     public static final Setting<Integer> QUOTA_READ_RATE = quota(
             "quota-read-rate",
             "500",
@@ -276,13 +283,14 @@ public final class Setting<T> {
             "20000",
             1,
             1_000_000,
-            "Maximum number of open connections on the node port. The default is lowered to fit the open file limit.");
+            "Maximum number of open connections on the node port, across all namespaces. The default is lowered if"
+                    + " necessary to fit the open file limit of the process.");
     public static final Setting<Duration> MAX_CONNECTION_AGE = duration(
             "max-connection-age",
             "1h",
             "1s",
             "30d",
-            "Time after which a client must reconnect, with 10 percent jitter.");
+            "Time after which a client must reconnect. A random jitter of up to 10 percent is added or subtracted.");
     // Netty ends a handshake after 10 s in any case; see findings/grpc-handshake-timeout-stops-at-ten-seconds.sh.
     public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
             "handshake-timeout",
@@ -322,7 +330,8 @@ public final class Setting<T> {
 
     public static final Setting<Optional<Path>> CONSOLE_CERTIFICATE = optionalPath(
                     "console-certificate",
-                    "PEM file with a certificate chain for browsers, which only the console port presents.")
+                    "PEM file with a certificate chain for browsers, such as one from a public CA. Only the console"
+                            + " port presents it, so nodes are not affected.")
             .reloadable();
     public static final Setting<Optional<Path>> CONSOLE_KEY_FILE = optionalPath(
                     "console-key-file", "PEM file with the private key for console-certificate.")
@@ -332,12 +341,13 @@ public final class Setting<T> {
             "console-url",
             "URL",
             ConsoleValues::origin,
-            "External HTTPS URL of a console behind a proxy, without a path.");
+            "External HTTPS URL of a console behind a proxy, without a path. Used for OIDC redirects, origin checks,"
+                    + " and the links and commands that the console shows.");
     /** If the value is empty, the gateway generates a one-time password. */
     public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD_FILE = optionalPath(
             "console-admin-password-file",
-            "File with the initial password of the first user, admin. If not set, the gateway writes a one-time"
-                    + " password to data-dir.");
+            "File with the initial password of the first console user, admin. Applies only if there are no accounts"
+                    + " yet. If not set, the gateway writes a one-time password to data-dir.");
     /** The value is in lowercase. */
     public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = optional(
                     "admin-token-sha256",
@@ -356,7 +366,8 @@ public final class Setting<T> {
                     "oidc-issuer",
                     "URL",
                     Setting::issuer,
-                    "Issuer URL of an OpenID Connect provider for console sign-in.")
+                    "Issuer URL of an OpenID Connect provider for console sign-in, in addition to local accounts. OIDC"
+                            + " is disabled if not set.")
             .clusterWide();
 
     public static final Setting<String> OIDC_CLIENT_ID =
@@ -364,7 +375,8 @@ public final class Setting<T> {
     /** The value is empty if the console is a public OAuth client, which has no secret. */
     public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET_FILE = optionalPath(
             "oidc-client-secret-file",
-            "File with the console's OIDC client secret. If not set, the console relies only on PKCE.");
+            "File with the console's OIDC client secret. If not set, the console is a public client and relies only on"
+                    + " PKCE.");
     /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
     public static final Setting<Optional<Path>> OIDC_CA = optionalPath(
             "oidc-ca", "PEM file with the CAs that verify the OIDC provider. Defaults to the JVM's trust store.");
@@ -387,8 +399,8 @@ public final class Setting<T> {
                     "",
                     (text, directory) -> RoleMapping.parse(text),
                     "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
-                            + " namespaces, or GROUP=ROLE:NAMESPACE. Put a group that contains a comma in double"
-                            + " quotes.",
+                            + " namespaces, or GROUP=ROLE:NAMESPACE for a single namespace. Put a group that contains"
+                            + " a comma in double quotes.",
                     "LIST")
             .clusterWide();
 
@@ -397,7 +409,8 @@ public final class Setting<T> {
     public static final Setting<Duration> AUDIT_RETENTION =
             duration("audit-retention", "30d", "1m", "3660d", "How long to retain audit records.");
     public static final Setting<Long> AUDIT_MAX_SIZE =
-            size("audit-max-size", "2GiB", "16KiB", "4096GiB", "Maximum database space for the audit log.");
+            size("audit-max-size", "2GiB", "16KiB", "4096GiB", "Maximum database space for the audit log. When space runs out, the namespaces that use more than an equal"
+                    + " share lose their oldest records.");
     public static final Setting<Boolean> AUDIT_STDOUT =
             flag("audit-stdout", "Also write each audit record to standard output as a line of JSON.");
 
@@ -407,16 +420,18 @@ public final class Setting<T> {
             "etcd-endpoints",
             "",
             EtcdEndpoint::parse,
-            "Comma-separated host:port addresses or URLs of the etcd members. Required if store is etcd.");
+            "Comma-separated host:port addresses or URLs of the etcd members. A name may have several addresses."
+                    + " Required if store is etcd.");
     /** The value is empty if the gateway connects to etcd without TLS. */
     public static final Setting<Optional<Path>> ETCD_CA =
-            optionalPath("etcd-ca", "PEM file with the CAs that verify etcd. Only dev mode can connect without it.");
+            optionalPath("etcd-ca", "PEM file with the CAs that verify etcd. If not set, the gateway connects without TLS, which is allowed"
+                    + " only in dev mode.");
     /** The value is empty if the gateway presents no client certificate to etcd. */
     public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
             optionalPath("etcd-certificate", "PEM file with the gateway's client certificate for etcd.");
 
     public static final Setting<Optional<Path>> ETCD_KEY_FILE =
-            optionalPath("etcd-key-file", "PEM file with the private key for etcd-certificate.");
+            optionalPath("etcd-key-file", "PEM file with the private key for etcd-certificate (PKCS#8, SEC1 or PKCS#1).");
     /** The value is empty if etcd does not use password authentication. */
     public static final Setting<Optional<Path>> ETCD_LOGIN_FILE =
             optionalPath("etcd-login-file", "File with the user:password for etcd.");
@@ -441,7 +456,8 @@ public final class Setting<T> {
                     "5s",
                     "2s",
                     "1m",
-                    "Lifetime of a gateway's etcd lease, in whole seconds. When it expires, other gateways take over.")
+                    "Lifetime of a gateway's etcd lease, in whole seconds. If a gateway does not renew its lease"
+                            + " within this time, other gateways take over its namespaces.")
             .clusterWide();
     /** If the value is empty, the grace period is one heartbeat interval, but at most five seconds. */
     public static final Setting<Optional<Duration>> CLUSTER_GRACE = optional(
@@ -455,20 +471,23 @@ public final class Setting<T> {
     public static final Setting<Integer> PEER_PORT = port(
             "peer-port",
             8092,
-            "Port to which other gateways forward writes and heartbeats. Open only if store is etcd.");
+            "Port to which other gateways forward writes and heartbeats for the namespaces that this gateway owns."
+                    + " Open only if store is etcd.");
     /** If the value is empty, the gateway derives the host from {@link #HOST}. */
     public static final Setting<Optional<String>> ADVERTISE_HOST = optional(
             "advertise-host",
             "HOST",
             text -> host(text, Host::advertisable),
-            "Host at which other gateways reach this one. Defaults to host or, if that is a wildcard, to the"
-                    + " machine's fully qualified name or else the address from which it reaches etcd.");
+            "Host name or IP address, without a port, at which other gateways reach this gateway. Defaults to host. If"
+                    + " host is a wildcard address, defaults to the machine's host name if that has a domain, and"
+                    + " otherwise to the address from which the machine reaches etcd.");
 
     public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
             "advertise-ports",
             "",
             (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
-            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092.",
+            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092. Each"
+                    + " defaults to the port on which the gateway listens. For the console, set console-url.",
             "LIST");
     public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
             "peer-certificate",
