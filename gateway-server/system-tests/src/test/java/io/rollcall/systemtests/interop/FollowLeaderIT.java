@@ -13,19 +13,16 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the complete programs of docs/guides/clients.md. The Python client's tests run the one in Python. */
+/** Checks the complete program of docs/guides/clients.md. The Python client's tests run the one in Python. */
 class FollowLeaderIT {
     private static final Path EXAMPLES = Checkout.path("gateway-client/examples");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"FollowLeader.java", "follow_leader.py"})
-    void theGuide_showsTheWholeProgram(String name) throws IOException {
+    @Test
+    void theGuide_showsTheWholeProgram() throws IOException {
         assertThat(Checkout.path("docs/guides/clients.md"))
                 .content()
-                .contains(Files.readString(EXAMPLES.resolve(name)));
+                .contains(Files.readString(EXAMPLES.resolve("FollowLeader.java")));
     }
 
     @Test
