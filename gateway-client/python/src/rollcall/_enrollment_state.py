@@ -14,6 +14,10 @@ from ._hosts import address_list
 ENROLLMENT_STATE = "enrollment.json"
 
 
+class _UnknownFieldError(CredentialsError):
+    """Is not repaired like other damage, because the renewal would drop the field."""
+
+
 @dataclass(frozen=True)
 class EnrollmentState:
     """The content of ``enrollment.json``."""
@@ -33,6 +37,10 @@ class EnrollmentState:
         path = issued / ENROLLMENT_STATE
         try:
             fields: Any = json.loads(read_file(path))
+            if fields.keys() - cls.__dataclass_fields__.keys():
+                raise _UnknownFieldError(
+                    f"{path} has an unknown field; use the release that wrote the file, or enroll an empty directory"
+                )
             return cls(
                 fields["namespace"],
                 fields["identity"],
@@ -43,7 +51,7 @@ class EnrollmentState:
                 fields.get("kubernetes_token_file"),
                 str(fields["version"]),
             )
-        except (ValueError, KeyError, TypeError, OverflowError) as e:
+        except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as e:
             raise CredentialsError(f"{path} is damaged") from e
 
     def to_json(self) -> str:
@@ -83,7 +91,11 @@ def link_target(path: Path) -> Optional[str]:
 
 def first_readable(candidates: Iterable[Path], read: Callable[[Path], object]) -> Optional[Path]:
     for candidate in candidates:
-        with contextlib.suppress(CredentialsError):
+        try:
             read(candidate)
-            return candidate
+        except _UnknownFieldError:
+            raise
+        except CredentialsError:
+            continue
+        return candidate
     return None

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A certificate authority for a single test, created with the {@code openssl} command. */
-final class TestCa {
+public final class TestCa {
 
     private final Path directory;
     private final String name;
 
-    TestCa(Path directory, String name) {
+    public TestCa(Path directory, String name) {
         this.directory = directory;
         this.name = name;
         openssl(
@@ -43,7 +43,7 @@ final class TestCa {
     /**
      * Issues a certificate with the given subject alternative name. Writes the certificate to {@code <prefix>cert.pem}, and its private key to {@code <prefix>key.pem}.
      */
-    void issue(String prefix, String alternativeName) {
+    public void issue(String prefix, String alternativeName) {
         try {
             Files.writeString(
                     directory.resolve("extensions"),

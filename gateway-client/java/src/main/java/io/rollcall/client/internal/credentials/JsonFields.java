@@ -10,6 +10,7 @@ import io.rollcall.net.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The fields of an enrollment reply, of {@code enrollment.json} or of a token. A method throws
@@ -36,6 +37,10 @@ public final class JsonFields {
             throw new IllegalArgumentException("the content is not JSON", e);
         }
         throw new IllegalArgumentException("the content is not a JSON object");
+    }
+
+    public Set<String> names() {
+        return object.keySet();
     }
 
     public Optional<String> optionalText(String name) {

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -46,6 +47,15 @@ public record EnrollmentDirectory(Path path) {
     public static final String BUNDLE = "bundle.pem";
     static final String STATE = "enrollment.json";
     static final List<String> LINKS = List.of(CERTIFICATE, TOKEN, GATEWAY_CA, BUNDLE, STATE);
+    static final Set<String> STATE_FIELDS = Set.of(
+            "namespace",
+            "identity",
+            "targets",
+            "enroll_addresses",
+            "version",
+            "renew_at",
+            "join_token_id",
+            "kubernetes_token_file");
     private static final Logger log = LoggerFactory.getLogger(EnrollmentDirectory.class);
 
     /** Returns the enrolled directory that contains the given certificate, key and token, if there is one. */
@@ -97,15 +107,14 @@ public record EnrollmentDirectory(Path path) {
         return Stream.concat(Stream.of(preferred), others.map(path::resolve));
     }
 
-    private static <T> Optional<T> firstReadable(Stream<Path> sources, Function<Path, T> reader) {
-        for (Path source : sources.toList()) {
-            try {
-                return Optional.of(reader.apply(source));
-            } catch (CredentialsException | IllegalArgumentException e) {
-                log.trace("Cannot use {}: {}", source, e.getMessage());
-            }
+    /** Returns an empty stream if the source is missing or damaged. */
+    private static <T> Stream<T> tryRead(Path source, Function<Path, T> reader) {
+        try {
+            return Stream.of(reader.apply(source));
+        } catch (CredentialsException | IllegalArgumentException e) {
+            log.trace("Cannot use {}: {}", source, e.getMessage());
+            return Stream.empty();
         }
-        return Optional.empty();
     }
 
     private CredentialsException lost(String name) {
@@ -115,8 +124,10 @@ public record EnrollmentDirectory(Path path) {
 
     /** Prefers the file that connections use, which an operator may have replaced. */
     List<X509Certificate> gatewayCas() {
-        Stream<Path> files = sources(path, target(CURRENT)).map(source -> source.resolve(GATEWAY_CA));
-        return firstReadable(files, CredentialFile::certificates).orElseThrow(() -> lost(GATEWAY_CA));
+        return sources(path, target(CURRENT))
+                .flatMap(source -> tryRead(source.resolve(GATEWAY_CA), CredentialFile::certificates))
+                .findFirst()
+                .orElseThrow(() -> lost(GATEWAY_CA));
     }
 
     /** @throws CredentialsException if the key cannot be read */
@@ -132,7 +143,7 @@ public record EnrollmentDirectory(Path path) {
     /**
      * Reads the latest state. The link {@code current} is resolved once, so all files belong to the same renewal.
      *
-     * @throws CredentialsException if the directory has lost its state
+     * @throws CredentialsException if the directory has lost its state, or the state has an unknown field
      */
     public EnrollmentState state() {
         return findState().orElseThrow(() -> lost(STATE));
@@ -141,11 +152,24 @@ public record EnrollmentDirectory(Path path) {
     private Optional<EnrollmentState> findState() {
         Path current = target(CURRENT);
         boolean hasLinks = !current.equals(path) && LINKS.stream().allMatch(this::isLinked);
-        return firstReadable(sources(current, path), issued -> read(issued, hasLinks && issued.equals(current)));
+        return sources(current, path)
+                .flatMap(issued -> tryReadState(issued, hasLinks && issued.equals(current)))
+                .findFirst();
     }
 
-    private EnrollmentState read(Path issued, boolean isLinked) {
-        JsonFields json = JsonFields.parse(CredentialFile.read(issued.resolve(STATE)));
+    /** An unknown field is not repaired like other damage, because the renewal would drop that field. */
+    private Stream<EnrollmentState> tryReadState(Path issued, boolean isLinked) {
+        Stream<JsonFields> parsed = tryRead(issued.resolve(STATE), file -> JsonFields.parse(CredentialFile.read(file)));
+        return parsed.flatMap(json -> {
+            if (!STATE_FIELDS.containsAll(json.names())) {
+                throw new CredentialsException(issued.resolve(STATE)
+                        + " has an unknown field; use the release that wrote the file, or enroll an empty directory");
+            }
+            return tryRead(issued, source -> read(source, json, isLinked));
+        });
+    }
+
+    private EnrollmentState read(Path issued, JsonFields json, boolean isLinked) {
         NodeCredentials files = NodeCredentials.of(
                 issued.resolve(CERTIFICATE), path.resolve(KEY), path.resolve(GATEWAY_CA), issued.resolve(TOKEN));
         X509Certificate usable = null;

@@ -1,0 +1,71 @@
+package io.rollcall.cli.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pins the format of a volume's state. CONTRIBUTING.md explains how to change it. */
+class VolumeFixturesTest {
+    private static final Path FIXTURES = Path.of("src/test/resources/stored/rollcall-state.jsonl");
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void eachPhaseAndMark_isRead_andWrittenBackUnchanged() throws IOException {
+        List<VolumeState> states = new ArrayList<>();
+        for (String json : Files.readAllLines(FIXTURES)) {
+            Path file = Files.writeString(dir.resolve("rollcall-state"), json);
+            try (Volume volume = new Volume(dir)) {
+                VolumeState state = volume.state();
+                states.add(state);
+                volume.store(VolumeState.EMPTY); // An unchanged state would not be written.
+                volume.store(state);
+            }
+            assertThat(file).hasContent(json);
+        }
+
+        assertThat(states).map(VolumeState::phase).contains(VolumeState.Phase.values());
+        assertThat(states).flatMap(VolumeState::marks).contains(VolumeState.Mark.values());
+        assertThat(states).map(VolumeState::cluster).containsOnly(new Cluster(3, "cluster1", "server1"));
+    }
+
+    @Test
+    void anUnknownMissingOrNullField_isRefused_andKept() throws IOException {
+        String json = Files.readAllLines(FIXTURES).get(0);
+        assertRefused(json.replace("NEW", "UNKNOWN"));
+        assertRefused(json.replace("EMPTIED", "UNKNOWN"));
+
+        JsonNode root = new ObjectMapper().readTree(json);
+        for (ObjectNode object : List.of((ObjectNode) root.get("cluster"), (ObjectNode) root)) {
+            for (Map.Entry<String, JsonNode> field : object.deepCopy().properties()) {
+                object.putNull(field.getKey());
+                assertRefused(root.toString());
+                object.remove(field.getKey());
+                assertRefused(root.toString());
+                object.set(field.getKey(), field.getValue());
+            }
+            object.put("unknown", true);
+            assertRefused(root.toString());
+            object.remove("unknown");
+        }
+    }
+
+    private void assertRefused(String json) throws IOException {
+        Path file = Files.writeString(dir.resolve("rollcall-state"), json);
+
+        assertThatThrownBy(() -> new Volume(dir).close(), "%s", json).hasMessageContaining("from a newer release");
+        assertThat(file).hasContent(json);
+    }
+}
