@@ -40,7 +40,7 @@ final class CookieSigner {
             // This write has no effect if another thread or gateway stores its key first.
             keys.replaceBestEffort(RECORD, null, new Key(Secrets.generate(random)), List.of());
         }
-        return keys.get(RECORD).orElseThrow();
+        return keys.get(RECORD).orElseThrow(() -> new IllegalStateException("the stored cookie key is damaged"));
     }
 
     /** Returns the value that was passed to {@link #sign}, or empty if the signature is missing or wrong. */

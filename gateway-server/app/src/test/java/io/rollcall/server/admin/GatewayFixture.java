@@ -398,6 +398,7 @@ public final class GatewayFixture implements AutoCloseable {
     static FakeRecordStore withAdministrator(FakeRecordStore store) {
         store.put(Kind.ACCOUNT, "admin", """
                 {"name":"admin","access":{"everywhere":"ADMINISTRATOR","namespaces":{}},
+                 "password_expires_at":null,"password_location":null,
                  "password":"%s","version":"1","edit_version":"1"}""".formatted(cheapHash(PASSWORD)));
         return store;
     }

@@ -10,18 +10,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the store of records so that the gateway starts even if a record of one namespace is damaged. That namespace is
+ * Wraps the store of records so that the gateway runs even if a record of one namespace is damaged. That namespace is
  * not served, because the record may have been a revocation (D3). Damage to any other record still stops the start.
  * Thread-safe.
  */
 public final class DamagedRecords implements RecordStore {
     private final RecordStore store;
-    private final Map<NamespaceName, List<Change>> removals = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, Map<String, Change>> removals = new ConcurrentHashMap<>();
     private final Map<NamespaceName, String> problems = new ConcurrentHashMap<>();
+    private volatile BiConsumer<NamespaceName, String> onQuarantine = (namespace, problem) -> {};
 
     public DamagedRecords(RecordStore store) {
         this.store = store;
@@ -32,10 +33,19 @@ public final class DamagedRecords implements RecordStore {
         Optional<NamespaceName> namespace =
                 NamespaceName.parse(key.split("/", 2)[0]).filter(name -> kind.belongsToNamespace());
         namespace.ifPresent(name -> {
-            removals.computeIfAbsent(name, same -> new CopyOnWriteArrayList<>()).add(new Change(kind, key, json, null));
-            report(name, "the " + kind + " record '" + Printable.line(key) + "' cannot be read");
+            String problem = "the " + kind + " record '" + Printable.line(key) + "' cannot be read";
+            removals.computeIfAbsent(name, same -> new ConcurrentHashMap<>())
+                    .put(kind + "/" + key, new Change(kind, key, json, null));
+            report(name, problem);
+            onQuarantine.accept(name, problem);
         });
         return namespace.isPresent();
+    }
+
+    /** Reports the known {@link #problems} to the listener, and then each further record that is quarantined. */
+    public void onQuarantine(BiConsumer<NamespaceName, String> listener) {
+        onQuarantine = listener;
+        problems().forEach(listener);
     }
 
     /** Marks a namespace as damaged, which also covers a record that can be read but has unusable content. */
@@ -58,7 +68,7 @@ public final class DamagedRecords implements RecordStore {
 
     /** Deletes a namespace's damaged records of the given kinds, unless they have changed. It stays affected. */
     public void discard(NamespaceName namespace, Set<Kind> kinds) throws IOException {
-        for (Change removal : removals.getOrDefault(namespace, List.of())) {
+        for (Change removal : removals.getOrDefault(namespace, Map.of()).values()) {
             if (kinds.contains(removal.kind())) {
                 store.commit(List.of(removal));
             }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
@@ -24,6 +25,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.leader.LeaderRegister;
+import io.rollcall.server.store.records.RequiredComponents;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -58,6 +60,7 @@ public final class Row<T> {
                     .addSerializer(Instant.class, ToStringSerializer.instance)
                     .addDeserializer(Instant.class, new InstantDeserializer()))
             .build();
+    private static final ObjectMapper STRICT = MAPPER.copy().setAnnotationIntrospector(new RequiredComponents());
 
     public static final Row<NamespaceBody> NAMESPACE = new Row<>("namespace", NamespaceBody.class);
     public static final Row<Node> NODE = new Row<>("node", Node.class);
@@ -71,7 +74,7 @@ public final class Row<T> {
 
     /** @param table the kind of row, which appears in error messages and is part of the checksum */
     public Row(String table, Class<T> type) {
-        this(table, type, MAPPER.readerFor(type));
+        this(table, type, STRICT.readerFor(type));
     }
 
     private Row(String table, Class<T> type, ObjectReader reader) {

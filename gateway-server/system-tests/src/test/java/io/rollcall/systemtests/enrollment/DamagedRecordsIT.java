@@ -51,7 +51,7 @@ class DamagedRecordsIT {
                         case "bad-definition" -> "'not JSON'";
                         case "bad-ca" -> "replace(json, 'MII', 'XII')";
                         case "bad-ca-field" -> "replace(json, 'signs_from', 'signs_frpm')";
-                        default -> "replace(json, '\"namespace\"', '\"namespacf\"')";
+                        default -> "replace(json, '\"revocation\"', '\"revoked\"')";
                     };
             try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data/registry.db"));
                     Statement statement = database.createStatement()) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The trust of a namespace that has its own CA and token issuer. Both maps have the keys of the namespace's section.
@@ -22,6 +23,12 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     static final String ISSUER = "issuer";
     static final String BINDING = "require-token-binding";
     public static final String DISCOVERY = "discovery-credentials";
+
+    /** All keys of {@link #options}. They are stored, so they must not change. */
+    public static final Set<String> OPTION_KEYS = Set.of(JWKS, RSA_ALGORITHM, ISSUER, BINDING, DISCOVERY);
+
+    /** All keys of {@link #files}, which are also stored. */
+    public static final Set<String> FILE_KEYS = Set.of(BUNDLE, CRL, JWKS, JWKS_CA);
 
     public static final List<String> RSA_ALGORITHMS = List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
     public static final String DEFAULT_RSA_ALGORITHM = "RS256";

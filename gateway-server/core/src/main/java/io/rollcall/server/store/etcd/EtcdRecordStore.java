@@ -89,19 +89,19 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
             return value.getKey().substring(prefix.size()).toStringUtf8();
         }
 
-        private String json(KeyValue value) throws IOException {
-            return decode(kind, name(value), value);
+        private String json(KeyValue value) {
+            try {
+                return decode(kind, name(value), value);
+            } catch (IOException e) {
+                log.error("cannot read the record of kind {} with key {} from etcd", kind, name(value), e);
+                return damaged(value); // The listener must stop using the previous value.
+            }
         }
 
         @Override
         public void changed(List<Event> events) {
             for (Event event : events) {
-                String key = name(event.getKv());
-                try {
-                    report(key, event.getType() == Event.EventType.PUT ? json(event.getKv()) : null);
-                } catch (IOException e) {
-                    log.error("cannot read the record of kind {} with key {} from etcd", kind, key, e);
-                }
+                report(name(event.getKv()), event.getType() == Event.EventType.PUT ? json(event.getKv()) : null);
             }
             long latest = events.get(events.size() - 1).getKv().getModRevision();
             cursor.advance(latest, latest);
@@ -182,10 +182,14 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
             return ChecksummedValue.read(ROW, kind.name() + "/" + key, 0, value.getValue());
         } catch (IOException e) {
             if (kind.belongsToNamespace()) {
-                return "damaged at revision " + value.getModRevision();
+                return damaged(value);
             }
             throw e;
         }
+    }
+
+    private static String damaged(KeyValue value) {
+        return "damaged at revision " + value.getModRevision();
     }
 
     /** Compares the records' values, and then writes in a transaction that requires their revisions to be unchanged. */

@@ -153,9 +153,9 @@ public interface RecordStore {
     boolean commit(List<Change> changes) throws IOException;
 
     /**
-     * Reports a record from {@link #all} that cannot be parsed.
+     * Reports a record that cannot be parsed, at startup or later. A record may be reported repeatedly.
      *
-     * @return whether the gateway may start without the record
+     * @return whether the record's namespace is no longer served, so that the gateway can run without the record
      */
     default boolean quarantine(Kind kind, String key, String json) {
         return false;

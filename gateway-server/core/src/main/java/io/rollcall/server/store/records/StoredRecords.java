@@ -3,6 +3,7 @@ package io.rollcall.server.store.records;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -35,6 +36,11 @@ import org.slf4j.LoggerFactory;
  * the store appear automatically. Each write names the record that it replaces, and is refused if the store no longer
  * has that record. Thread-safe.
  *
+ * <p>A record that cannot be read may restrict access, so it is never ignored, overwritten or removed (D3). If it
+ * belongs to a namespace, the store {@linkplain RecordStore#quarantine quarantines} that namespace. Any other such
+ * record stops the start. If it arrives later, its previous version is dropped, so that the account, token or session
+ * is refused.
+ *
  * @param <T> the Java record type that is stored
  */
 public final class StoredRecords<T> {
@@ -42,13 +48,16 @@ public final class StoredRecords<T> {
     private static final Logger log = LoggerFactory.getLogger(StoredRecords.class);
 
     /**
-     * The JSON mapper for stored records. It writes only a Java record's components. When reading, it ignores unknown
-     * fields, because a newer gateway version may have added some.
+     * The JSON mapper for stored records. It writes only a Java record's components. It refuses unknown and missing
+     * fields, because either may be a revocation. Null is written explicitly, so an optional field is never missing.
      */
     private static final ObjectMapper JSON = JsonMapper.builder()
             .addModule(new JavaTimeModule())
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .annotationIntrospector(new RequiredComponents())
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .visibility(PropertyAccessor.GETTER, Visibility.NONE)
             .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
@@ -78,6 +87,14 @@ public final class StoredRecords<T> {
     /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
     private record Cached<T>(T value, @Nullable String json, boolean isStored) {}
 
+    /** Omits the parser's message, which may quote a secret. */
+    private static final class DamagedException extends IOException {
+        DamagedException(String record) {
+            super("the stored " + record + " is damaged or from a newer release; run that release, or restore a backup"
+                    + " into a new, empty store");
+        }
+    }
+
     /**
      * Receives each change after it is visible, and before {@link #replace} returns. The listener may run on any
      * thread, also concurrently for different records, and must not block or throw.
@@ -106,18 +123,13 @@ public final class StoredRecords<T> {
         synchronized (this) { // Holding this lock makes onStoreChange() wait for the initial load.
             for (Map.Entry<String, String> stored :
                     store.all(kind, this::onStoreChange).entrySet()) {
-                try {
-                    byKey.put(
-                            stored.getKey(),
-                            new Cached<>(JSON.readValue(stored.getValue(), type), stored.getValue(), true));
-                } catch (JsonProcessingException e) {
-                    if (store.quarantine(kind, stored.getKey(), stored.getValue())) {
-                        continue;
-                    }
-                    throw new IOException(
-                            "the stored " + kind + " record '" + stored.getKey()
-                                    + "' is damaged; restore a backup into a new, empty store",
-                            e);
+                String key = stored.getKey();
+                String json = stored.getValue();
+                Optional<T> value = parse(json, type);
+                if (value.isPresent()) {
+                    byKey.put(key, new Cached<>(value.get(), json, true));
+                } else if (!store.quarantine(kind, key, json)) {
+                    throw damaged(key);
                 }
             }
         }
@@ -141,12 +153,8 @@ public final class StoredRecords<T> {
             }
             try {
                 load(key, latest);
-            } catch (JsonProcessingException e) {
-                log.error(
-                        "Cannot parse the {} record '{}' that another gateway wrote; keeping the previous version",
-                        kind,
-                        key,
-                        e);
+            } catch (DamagedException e) {
+                log.error("Refusing all access that depends on a changed record: {}", e.getMessage());
             }
         }
     }
@@ -232,13 +240,13 @@ public final class StoredRecords<T> {
     /**
      * Like {@link #replace}, but if the store is unwritable, changes only the cache. That change is lost on restart.
      *
-     * @return false if the write was refused because of a conflict
+     * @return false if the write was refused because of a conflict, or because the stored record is damaged
      */
     public boolean replaceBestEffort(String key, @Nullable T expected, @Nullable T value, List<Change> others) {
         synchronized (lockOf(key)) {
             try {
                 replace(key, expected, value, others);
-            } catch (WriteConflictException e) {
+            } catch (WriteConflictException | DamagedException e) {
                 return false;
             } catch (IOException e) {
                 log.warn(
@@ -296,8 +304,20 @@ public final class StoredRecords<T> {
         return cached == null ? null : cached.json();
     }
 
-    private void load(String key, @Nullable String json) throws JsonProcessingException {
-        cache(key, json == null ? null : JSON.readValue(json, type), json, true);
+    private void load(String key, @Nullable String json) throws DamagedException {
+        T value = json == null ? null : parse(json, type).orElse(null);
+        if (json != null && value == null) {
+            // A namespace's record stays cached, because dropping it would lift a block or look like a deletion.
+            if (!store.quarantine(kind, key, json)) {
+                cache(key, null, null, true);
+            }
+            throw damaged(key);
+        }
+        cache(key, value, json, true);
+    }
+
+    private DamagedException damaged(String key) {
+        return new DamagedException(kind + " record '" + key + "'");
     }
 
     private void cache(String key, @Nullable T value, @Nullable String json, boolean isStored) {
@@ -326,13 +346,16 @@ public final class StoredRecords<T> {
         }
     }
 
-    /** Reverses {@link #toJson}. The error omits the parser's message, which may quote a secret. */
+    /** Reverses {@link #toJson}, and throws if a field is unknown, missing or invalid. */
     public static <T> T fromJson(Kind kind, String json, Class<T> type) throws IOException {
+        return parse(json, type).orElseThrow(() -> new DamagedException(kind + " record"));
+    }
+
+    private static <T> Optional<T> parse(String json, Class<T> type) {
         try {
-            return JSON.readValue(json, type);
+            return Optional.ofNullable(JSON.readValue(json, type));
         } catch (JsonProcessingException damaged) {
-            throw new IOException(
-                    "the stored " + kind + " record is damaged; restore a backup into a new, empty store");
+            return Optional.empty();
         }
     }
 }

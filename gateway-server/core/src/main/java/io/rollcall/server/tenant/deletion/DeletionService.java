@@ -89,7 +89,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         kinds = List.of(
                 blocklist::removeAll, (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
 
-        records.problems().forEach(registry::markRecordsDamaged);
+        records.onQuarantine(registry::markRecordsDamaged);
         enrollment.served().deferNewWhile(deleter::mayHaveMissedADeletion);
     }
 

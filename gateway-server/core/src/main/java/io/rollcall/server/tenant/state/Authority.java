@@ -27,10 +27,6 @@ public record Authority(
 
     /** Refuses a damaged record here, before it can keep the gateway from starting. */
     public Authority {
-        Objects.requireNonNull(certificate);
-        Objects.requireNonNull(tokenKey);
-        Objects.requireNonNull(encryptedKeys);
-        Objects.requireNonNull(signsFrom);
         if (checksum != Objects.hash(certificate, tokenKey, encryptedKeys)) {
             throw new IllegalArgumentException("the CA does not match its checksum");
         }

@@ -4,7 +4,6 @@ import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,15 +43,6 @@ public record EnrolledIdentity(
 
     /** @param tokenIssuedAt the {@code iat} claim of the service account token with which the pod enrolled its key */
     public record Pod(String name, String uid, Instant tokenIssuedAt) {}
-
-    /** Refuses a damaged record here, before it can break the listing of another namespace. */
-    public EnrolledIdentity {
-        Objects.requireNonNull(namespace);
-        Objects.requireNonNull(name);
-        Objects.requireNonNull(key);
-        Objects.requireNonNull(renewedAt);
-        Objects.requireNonNull(version);
-    }
 
     public enum State {
         ENROLLED,

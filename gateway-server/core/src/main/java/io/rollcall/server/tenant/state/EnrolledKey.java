@@ -1,7 +1,6 @@
 package io.rollcall.server.tenant.state;
 
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
-import java.util.Objects;
 
 /**
  * Records that a join token has enrolled a key. The record lets the same key repeat its request (E2), and keeps a
@@ -13,10 +12,6 @@ import java.util.Objects;
  */
 public record EnrolledKey(
         Ref namespace, String key, IdentityName identity, String joinToken, boolean revoked, boolean replaced) {
-    public EnrolledKey {
-        Objects.requireNonNull(namespace);
-    }
-
     EnrolledKey asRevoked() {
         return new EnrolledKey(namespace, key, identity, joinToken, true, replaced);
     }

@@ -2,7 +2,6 @@ package io.rollcall.server.tenant.state;
 
 import java.time.Instant;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +22,6 @@ public record JoinTokenRecord(
         int uses,
         @Nullable IdentityName lastEnrolled,
         @Nullable Revocation revocation) {
-
-    /** Refuses a damaged record here, before it can break the listing of another namespace. */
-    public JoinTokenRecord {
-        Objects.requireNonNull(namespace);
-        Objects.requireNonNull(options);
-        Objects.requireNonNull(createdAt);
-    }
 
     public enum State {
         USABLE,

@@ -3,7 +3,6 @@ package io.rollcall.server.tenant.state;
 import com.google.common.collect.Comparators;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The trust in the {@link NamespaceRecord} of a namespace whose credentials the gateway
@@ -29,11 +28,6 @@ public record ManagedNamespace(
         Instant longerCredentialsUntil) {
 
     public ManagedNamespace {
-        Objects.requireNonNull(name);
-        Objects.requireNonNull(id);
-        Objects.requireNonNull(settings);
-        Objects.requireNonNull(createdAt);
-        Objects.requireNonNull(longerCredentialsUntil);
         if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
             throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");
         }

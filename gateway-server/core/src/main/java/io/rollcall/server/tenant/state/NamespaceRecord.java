@@ -9,9 +9,7 @@ import io.rollcall.server.base.config.Setting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +36,10 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord {
-        Stream.of(name, id, source, settings).forEach(Objects::requireNonNull);
+        List<String> known = Setting.ofNamespaces().stream().map(Setting::name).toList();
+        if (!known.containsAll(settings.values().keySet())) {
+            throw new IllegalArgumentException("the namespace has an unknown setting");
+        }
         if ((issued == null) == (external == null)) {
             throw new IllegalArgumentException("a namespace needs either issued or external trust");
         }

@@ -45,6 +45,14 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
      */
     public record Content(String start, List<String> chunks) {}
 
+    /** Refuses an unknown key, because it may restrict access as a CRL or an issuer does. */
+    public StoredTrust {
+        if (!ExternalTrust.OPTION_KEYS.containsAll(options.keySet())
+                || !ExternalTrust.FILE_KEYS.containsAll(files.keySet())) {
+            throw new IllegalArgumentException("the namespace's trust has an unknown option or file");
+        }
+    }
+
     /** @param chunks receives the key and the content of each chunk */
     public static StoredTrust of(ExternalTrust trust, BiConsumer<String, String> chunks) {
         Map<String, Content> files = new TreeMap<>();

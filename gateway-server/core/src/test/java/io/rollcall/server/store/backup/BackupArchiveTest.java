@@ -74,7 +74,7 @@ class BackupArchiveTest {
         assertThatThrownBy(() -> read(zip("{\"format\":8}", registry))).hasMessageContaining("is incomplete");
     }
 
-    private static byte[] zip(String manifest, Path registry) throws IOException {
+    static byte[] zip(String manifest, Path registry) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
             zip.putNextEntry(new ZipEntry("backup.json"));

@@ -66,6 +66,23 @@ class EtcdRecordStoreTest {
     }
 
     @Test
+    void d3_aChangeWithoutAValidChecksum_isReported_whateverItsKind() throws IOException {
+        EtcdRecordStore store = StoreInternals.recordStore(etcd, "/rollcall/");
+        for (Kind kind : Kind.values()) {
+            Map<String, String> reported = new HashMap<>();
+            store.all(kind, reported::put);
+            ByteString key = ByteString.copyFromUtf8("/rollcall/c/" + kind + "/alpha");
+            etcd.txn(TxnRequest.newBuilder()
+                    .addSuccess(Requests.put(key, ByteString.copyFromUtf8("no checksum"), 0))
+                    .build());
+
+            etcd.listeners.get(etcd.listeners.size() - 1).changed(etcd.etcd.since(key, 1));
+
+            assertThat(reported.get("alpha")).as("%s", kind).startsWith("damaged");
+        }
+    }
+
+    @Test
     void writeBetweenTheComparisonAndTheTransaction_isNotOverwritten() throws IOException {
         EtcdRecordStore other = StoreInternals.recordStore(etcd, "/rollcall/");
         EtcdRecordStore store = withFirstTransaction(request -> {

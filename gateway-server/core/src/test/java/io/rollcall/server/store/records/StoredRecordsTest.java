@@ -131,19 +131,19 @@ class StoredRecordsTest {
     }
 
     @Test
-    void recordOfAnotherVersion_canBeReplaced_whateverItsFormatting() throws Exception {
-        store.put("a", "{ \"text\": \"old\", \"unknown\": 1 }");
+    void aRecord_canBeReplaced_whateverItsFormatting() throws Exception {
+        store.put("a", "{ \"text\": \"old\" }");
         store.notifyListeners();
         local.replace("a", new Word("old"), new Word("new"), List.of());
         assertThat(store.get(Kind.ACCOUNT, "a")).isEqualTo("{\"text\":\"new\"}");
     }
 
     @Test
-    void unreadableChange_leavesTheRecordUnchanged() throws Exception {
+    void d3_anUnreadableChange_endsTheUseOfThePreviousVersion() throws Exception {
         local.replace("a", null, new Word("good"), List.of());
         store.put("a", "{\"text\": ");
         store.notifyListeners();
-        assertThat(local.get("a")).hasValue(new Word("good"));
+        assertThat(local.get("a")).isEmpty();
         assertThatThrownBy(() -> new StoredRecords<>(store, Kind.ACCOUNT, Word.class))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("ACCOUNT record 'a' is damaged", "new, empty store");

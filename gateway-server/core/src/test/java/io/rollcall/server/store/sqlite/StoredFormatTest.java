@@ -155,6 +155,7 @@ class StoredFormatTest {
     @Test
     void aMissingComponent_isRefused() {
         assertRefused("{\"removed\":7}");
+        assertRefused("{\"epoch\":2,\"node\":" + NODE_TEXT.replace("\"role\":\"MEMBER\",", "") + "}");
     }
 
     @Test

@@ -412,7 +412,8 @@ class NamespaceEditorTest {
 
     @Test
     void d3_aRecordThatCannotBeCharged_affectsOnlyItsNamespace() throws IOException {
-        store.rows.put(Kind.TRUST_CHUNK, "alpha/1", "{}");
+        store.rows.put(Kind.TRUST_CHUNK, "alpha/1", """
+                {"namespace": "not a name", "content": "", "stored_at": "2030-01-02T03:04:05Z"}""");
         DamagedRecords damaged = new DamagedRecords(store);
 
         new Namespaces(damaged, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock);

@@ -1,0 +1,271 @@
+package io.rollcall.server.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.base.config.ExternalTrust;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestQuotas;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.state.CertificateBlock;
+import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledKey;
+import io.rollcall.server.tenant.state.Identities;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.JoinTokens;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.state.MemberCertificate;
+import io.rollcall.server.tenant.state.NamespaceDeletion;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.testing.StoredFixtures;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Pins the format of each kind of record, and tests that a record in any other format is refused. CONTRIBUTING.md
+ * explains how to change a format.
+ */
+class RecordFixturesTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** These values are plain text without fields. */
+    private static final Set<Kind> PLAIN = Set.of(Kind.API_TOKEN_NAME, Kind.IMPORTED_TOKEN, Kind.GATEWAY_CA);
+
+    /** The objects that are maps, so that each of their entries is optional. */
+    private static final Pattern MAP = Pattern.compile(".*/(namespaces|values|external/options|files)");
+
+    private final FakeRecordStore store = new FakeRecordStore();
+
+    record Sample(Kind kind, String key, String json) {
+        Object read() throws IOException, ClassNotFoundException {
+            return StoredRecords.fromJson(kind, json, typeOf(kind));
+        }
+
+        String withUnknownField() {
+            return "{\"restriction\":true," + json.substring(1);
+        }
+
+        @Override
+        public String toString() {
+            return kind + " " + key;
+        }
+    }
+
+    static List<Sample> samples() {
+        return StoredFixtures.lines("records.txt").stream()
+                .map(line -> line.split(" ", 3))
+                .map(parts -> new Sample(Kind.valueOf(parts[0]), parts[1], parts[2]))
+                .toList();
+    }
+
+    static List<Sample> jsonSamples() {
+        return samples().stream().filter(sample -> !PLAIN.contains(sample.kind())).toList();
+    }
+
+    private static Class<?> typeOf(Kind kind) throws ClassNotFoundException {
+        return switch (kind) {
+            case ACCOUNT -> Account.class;
+            case API_TOKEN -> ApiToken.class;
+            case SESSION -> Class.forName("io.rollcall.server.admin.signin.Sessions$StoredSession");
+            case CERTIFICATE_BLOCK -> CertificateBlock.class;
+            case TRUST_CHUNK -> Class.forName("io.rollcall.server.tenant.state.Namespaces$Chunk");
+            case COOKIE_KEY -> Class.forName("io.rollcall.server.admin.signin.CookieSigner$Key");
+            case NAMESPACE -> NamespaceRecord.class;
+            case JOIN_TOKEN -> JoinTokenRecord.class;
+            case ENROLLED_IDENTITY -> EnrolledIdentity.class;
+            case ENROLLED_KEY -> EnrolledKey.class;
+            case NAMESPACE_DELETION -> NamespaceDeletion.class;
+            case UPTIME -> Class.forName("io.rollcall.server.tenant.state.Uptime$Running");
+            case RESTORE -> RestoreRecord.class;
+            case METRICS_TOKEN, API_TOKEN_NAME, IMPORTED_TOKEN, GATEWAY_CA -> String.class;
+        };
+    }
+
+    @ParameterizedTest
+    @MethodSource("jsonSamples")
+    void aRecord_isRead_andWrittenBackUnchanged(Sample sample) throws Exception {
+        assertThat(StoredRecords.toJson(sample.read())).isEqualTo(sample.json());
+    }
+
+    @Test
+    void theFixtures_haveEveryKindFieldAndConstant() throws Exception {
+        List<Object> values = new ArrayList<>();
+        for (Sample sample : jsonSamples()) {
+            values.add(sample.read());
+        }
+
+        assertThat(samples()).map(Sample::kind).contains(Kind.values());
+        assertThat(StoredFixtures.uncovered(values)).isEmpty();
+        assertThat(keysAt("/external/options")).isEqualTo(ExternalTrust.OPTION_KEYS);
+        assertThat(keysAt("/external/files")).isEqualTo(ExternalTrust.FILE_KEYS);
+        assertThat(Setting.ofNamespaces().stream().map(Setting::name)).hasSameElementsAs(keysAt("/settings/values"));
+    }
+
+    private static Set<String> keysAt(String pointer) throws IOException {
+        Set<String> keys = new HashSet<>();
+        for (Sample sample : jsonSamples()) {
+            JSON.readTree(sample.json()).at(pointer).fieldNames().forEachRemaining(keys::add);
+        }
+        return keys;
+    }
+
+    /** A record under a key that the gateway no longer looks up would restrict nothing. */
+    @Test
+    void e4_theStoredRestrictions_areFoundUnderTheirKeys() throws IOException {
+        samples().forEach(sample -> store.put(sample.kind(), sample.key(), sample.json()));
+        GatewayBudget budget = TestQuotas.unlimitedBudget();
+        Clock clock = Clock.systemUTC();
+        Namespaces namespaces = new Namespaces(store, (record, before, after) -> {}, budget, clock);
+        JoinTokens tokens = new JoinTokens(store, budget, name -> {}, new SecureRandom(), clock);
+        Identities identities = new Identities(store, tokens, budget, name -> {}, name -> {}, clock);
+        Ref alpha = new Ref("alpha", "id1");
+
+        assertThat(identities.find(alpha, IdentityName.node(3)).orElseThrow().state(Instant.EPOCH))
+                .isEqualTo(EnrolledIdentity.State.REVOKED);
+        assertThat(identities.findKey(alpha, "fake-key-1").map(EnrolledKey::revoked)).hasValue(true);
+        assertThat(identities.findKey(alpha, "fake-key-2").map(EnrolledKey::replaced)).hasValue(true);
+        assertThat(tokens.findLatest(alpha, "faketoken001").map(JoinTokenRecord::revocation)).isPresent();
+        assertThat(new CertificateBlocklist(store, budget).find(new MemberCertificate("beta/node/3", "1f2e3d")))
+                .isPresent();
+        assertThat(RestoreRecord.find(store)).isPresent();
+
+        ExternalTrust trust = namespaces.load(
+                new NamespaceName("beta"), namespaces.find("beta").map(NamespaceRecord::external).orElseThrow());
+        assertThat(trust.crl().orElseThrow().read("crl", 100)).asString(UTF_8).isEqualTo("fake  chunk");
+        assertThat(trust.issuer()).hasValue("https://login.example.com");
+        assertThat(trust.allowsCertificateOnlyDiscovery()).isTrue();
+    }
+
+    @ParameterizedTest
+    @MethodSource("jsonSamples")
+    void d3_anUnknownMissingOrNullField_isRefusedAtAnyDepth(Sample sample) throws Exception {
+        Set<String> nullable = new HashSet<>();
+        for (Sample other : jsonSamples()) {
+            JsonNode root = JSON.readTree(other.json());
+            fields(root, JsonPointer.empty()).stream()
+                    .filter(field -> root.at(field).isNull())
+                    .forEach(field -> nullable.add(field.last().getMatchingProperty()));
+        }
+        List<String> variants = new ArrayList<>(List.of("", "null", "{}", sample.json() + "{}"));
+        JsonNode root = JSON.readTree(sample.json());
+        for (JsonPointer field : fields(root, JsonPointer.empty())) {
+            String name = field.last().getMatchingProperty();
+            variants.add(edit(root, field, parent -> parent.set("unknown_field", root.at(field))));
+            variants.add(sample.json().replace('"' + name + "\":", "\"%s\":%s,\"%1$s\":".formatted(name, root.at(field))));
+            if (!MAP.matcher(field.head().toString()).matches()) {
+                variants.add(edit(root, field, parent -> parent.remove(name)));
+            }
+            if (!nullable.contains(name)) {
+                variants.add(edit(root, field, parent -> parent.putNull(name)));
+            }
+        }
+
+        for (String variant : variants) {
+            assertThatThrownBy(new Sample(sample.kind(), sample.key(), variant)::read, "%s", variant)
+                    .hasMessageContaining("is damaged or from a newer release");
+        }
+    }
+
+    private static List<JsonPointer> fields(JsonNode node, JsonPointer path) {
+        List<JsonPointer> found = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> field : node.properties()) {
+            found.add(path.appendProperty(field.getKey()));
+            found.addAll(fields(field.getValue(), path.appendProperty(field.getKey())));
+        }
+        for (int index = 0; node.has(index); index++) {
+            found.addAll(fields(node.get(index), path.appendIndex(index)));
+        }
+        return found;
+    }
+
+    private static String edit(JsonNode root, JsonPointer field, Consumer<ObjectNode> change) {
+        JsonNode copy = root.deepCopy();
+        change.accept((ObjectNode) copy.at(field.head()));
+        return copy.toString();
+    }
+
+    @ParameterizedTest
+    @MethodSource("jsonSamples")
+    void d3_atStartup_anUnreadableRecord_stopsItsNamespace_orElseTheGateway(Sample sample) throws Exception {
+        store.put(sample.kind(), sample.key(), sample.withUnknownField());
+        DamagedRecords damaged = new DamagedRecords(store);
+        Class<?> type = typeOf(sample.kind());
+
+        if (sample.kind().belongsToNamespace()) {
+            StoredRecords<?> records = new StoredRecords<>(damaged, sample.kind(), type);
+            assertDenied(sample, records, damaged);
+            assertKept(sample, records);
+        } else {
+            assertThatThrownBy(() -> new StoredRecords<>(damaged, sample.kind(), type))
+                    .hasMessageContainingAll(sample.kind().name(), sample.key(), "is damaged");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("jsonSamples")
+    void d3_anUnreadableChange_deniesAccess_whetherAWatchOrAWriteFindsIt(Sample sample) throws Exception {
+        for (boolean isNotified : List.of(true, false)) {
+            store.put(sample.kind(), sample.key(), sample.json());
+            DamagedRecords damaged = new DamagedRecords(store);
+            StoredRecords<?> records = new StoredRecords<>(damaged, sample.kind(), typeOf(sample.kind()));
+            store.put(sample.kind(), sample.key(), sample.withUnknownField());
+
+            if (isNotified) {
+                store.notifyListeners();
+                assertDenied(sample, records, damaged);
+            }
+            assertKept(sample, records);
+            assertDenied(sample, records, damaged);
+        }
+    }
+
+    private static void assertDenied(Sample sample, StoredRecords<?> records, DamagedRecords damaged) {
+        if (sample.kind().belongsToNamespace()) {
+            assertThat(damaged.problems()).containsOnlyKeys(new NamespaceName(sample.key().split("/", 2)[0]));
+        } else {
+            assertThat(records.get(sample.key())).isEmpty();
+        }
+    }
+
+    /** Asserts that the unreadable record is not taken for a missing one, overwritten or removed. */
+    private <T> void assertKept(Sample sample, StoredRecords<T> records) throws Exception {
+        @SuppressWarnings("unchecked")
+        T value = (T) sample.read();
+        String key = sample.key();
+
+        assertThat(records.replaceBestEffort(key, records.get(key).orElse(null), value, List.of())).isFalse();
+        T cached = records.get(key).orElse(null);
+        assertThatThrownBy(() -> records.replace(key, cached, value, List.of())).hasMessageContaining("is damaged");
+        assertThatThrownBy(() -> records.replace(key, cached, null, List.of())).hasMessageContaining("is damaged");
+        assertThatThrownBy(() -> records.refresh(key)).hasMessageContaining("is damaged");
+        assertThat(store.commit(List.of(records.change(key, cached, value)))).isFalse();
+        assertThat(store.get(sample.kind(), key)).isEqualTo(sample.withUnknownField());
+    }
+}

@@ -1,0 +1,165 @@
+package io.rollcall.server.store.backup;
+
+import static io.rollcall.server.testing.StoredFixtures.lines;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.server.store.Row;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.backup.SampleData.State;
+import io.rollcall.server.store.etcd.ChecksummedValue;
+import io.rollcall.server.store.etcd.EtcdClient;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdRegistry;
+import io.rollcall.server.store.etcd.EtcdRestore;
+import io.rollcall.server.store.etcd.Requests;
+import io.rollcall.server.store.etcd.StoreInternals;
+import io.rollcall.server.store.sqlite.SqliteLibrary;
+import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.server.testing.StoredFixtures;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pins the formats of a backup, of the SQLite database and of etcd. CONTRIBUTING.md explains how to change them. */
+class RegistryFixturesTest {
+    @TempDir
+    private Path dir;
+
+    @Test
+    void aBackup_isRead_andWrittenBackUnchanged() throws Exception {
+        byte[] written = SampleData.archive(readBackup());
+
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(written))) {
+            assertThat(zip.getNextEntry().getName()).isEqualTo("backup.json");
+            assertThat(lines("backup.json")).containsExactly(new String(zip.readAllBytes(), UTF_8));
+            assertThat(zip.getNextEntry().getName()).isEqualTo("registry.db");
+            Files.copy(zip, dir.resolve("written.db"));
+            assertThat(zip.getNextEntry()).isNull();
+        }
+        assertThat(dump("written.db")).containsExactlyElementsOf(dump("registry.db"));
+    }
+
+    @Test
+    void theKeysInEtcd_areRead_andWrittenBackUnchanged() throws Exception {
+        String source = "/" + UUID.randomUUID() + "/";
+        String target = "/" + UUID.randomUUID() + "/";
+        TxnRequest.Builder fixture = TxnRequest.newBuilder();
+        for (String line : lines("etcd.txt")) {
+            String[] parts = line.split(" ", 2);
+            fixture.addSuccess(
+                    Requests.put(ByteString.copyFromUtf8(source + parts[0]), ByteString.copyFromUtf8(parts[1]), 0));
+        }
+        try (EtcdClient etcd = StoreInternals.client(SharedEtcd.get())) {
+            etcd.txn(fixture.build());
+            StoreContent content = new EtcdRegistry(etcd, new EtcdKeys(source)).read();
+            assertThat(State.of(content)).isEqualTo(State.of(readBackup()));
+
+            new EtcdRestore(etcd, new EtcdKeys(target)).run(content, "registry1");
+
+            assertThat(etcd.range(Requests.all(ByteString.copyFromUtf8(target)).build()).getKvsList())
+                    .map(value -> value.getKey().substring(target.length()).toStringUtf8() + " "
+                            + value.getValue().toStringUtf8())
+                    .containsExactlyElementsOf(lines("etcd.txt"));
+        }
+    }
+
+    @Test
+    void theFixtures_haveEveryFieldAndConstant() throws Exception {
+        List<Object> values = new ArrayList<>();
+        readBackup().store().namespaces().values().forEach(stored -> values.add(Row.NamespaceBody.of(stored.state())));
+        values.add(roundTrip(Row.BRANCH, "alpha", 1, "de37c3f1 {\"number\":-5}"));
+        for (String line : lines("etcd.txt")) {
+            String[] parts = line.split(" ", 2);
+            if (parts[0].startsWith("r/alpha/")) {
+                int id = Integer.parseInt(parts[0].substring("r/alpha/".length()), 16);
+                values.add(roundTrip(codec("store.etcd.StoredNode", "ROW"), "alpha", id, parts[1]));
+            }
+        }
+        values.add(roundTrip(codec("store.etcd.Commit", "ROW"), "alpha", 0, clusterValue("commit")));
+        values.add(roundTrip(codec("cluster.membership.Member", "ROW"), "", 0, clusterValue("gateway")));
+        values.add(roundTrip(codec("store.etcd.SeenRevision", "ROW"), "", 0, clusterValue("etcd.json")));
+        values.add(roundTrip(codec("store.etcd.SeenRevision", "KEYS_ROW"), "", 0, clusterValue("etcd-keys.json")));
+
+        assertThat(StoredFixtures.uncovered(values)).isEmpty();
+    }
+
+    private static String clusterValue(String name) {
+        return lines("cluster.txt").stream()
+                .filter(line -> line.startsWith(name + " "))
+                .findFirst()
+                .orElseThrow()
+                .substring(name.length() + 1);
+    }
+
+    /** Returns a private codec, whose name for the row is part of each checksum. */
+    private static Row<?> codec(String owner, String name) throws ReflectiveOperationException {
+        Field field = Class.forName("io.rollcall.server." + owner).getDeclaredField(name);
+        field.setAccessible(true);
+        return (Row<?>) field.get(null);
+    }
+
+    private static <T> T roundTrip(Row<T> row, String namespace, long key, String text) throws IOException {
+        T value = ChecksummedValue.read(row, namespace, key, ByteString.copyFromUtf8(text));
+        assertThat(ChecksummedValue.write(row, namespace, key, value).toStringUtf8()).isEqualTo(text);
+        return value;
+    }
+
+    private BackupContent readBackup() throws IOException, SQLException {
+        try (Connection database = connect("registry.db");
+                Statement statement = database.createStatement()) {
+            statement.execute("PRAGMA synchronous = OFF");
+            for (String sql : lines("registry.sql")) {
+                statement.execute(sql);
+            }
+        }
+        byte[] zip = BackupArchiveTest.zip(lines("backup.json").get(0), dir.resolve("registry.db"));
+        return BackupArchive.read(new ByteArrayInputStream(zip), "the fixture").content();
+    }
+
+    private Connection connect(String file) throws IOException, SQLException {
+        SqliteLibrary.require();
+        return DriverManager.getConnection("jdbc:sqlite:" + dir.resolve(file));
+    }
+
+    /** Returns the header, the schema and all rows, except for the registry id, which is random. */
+    private List<String> dump(String file) throws IOException, SQLException {
+        try (Connection database = connect(file)) {
+            List<String> dump = query(database, "SELECT * FROM pragma_application_id, pragma_user_version");
+            dump.addAll(query(database, "SELECT sql FROM sqlite_schema ORDER BY name"));
+            String tables = "SELECT name FROM sqlite_schema WHERE type = 'table' AND name != 'registry' ORDER BY name";
+            for (String table : query(database, tables)) {
+                dump.addAll(query(database, "SELECT * FROM " + table));
+            }
+            return dump;
+        }
+    }
+
+    private static List<String> query(Connection database, String sql) throws SQLException {
+        List<String> cells = new ArrayList<>();
+        try (Statement statement = database.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            while (row.next()) {
+                for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
+                    cells.add(String.valueOf(row.getString(column)).replaceAll("\\s+", " "));
+                }
+            }
+        }
+        return cells;
+    }
+}

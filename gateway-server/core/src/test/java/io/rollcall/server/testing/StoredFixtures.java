@@ -1,0 +1,75 @@
+package io.rollcall.server.testing;
+
+import com.google.common.collect.Sets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the literal samples of stored data, and finds the parts of a format that they do not cover. */
+public final class StoredFixtures {
+    private final Set<String> declared = new TreeSet<>();
+    private final Set<String> covered = new HashSet<>();
+
+    private StoredFixtures() {}
+
+    /** Returns the lines of a fixture, without its comments. */
+    public static List<String> lines(String file) {
+        try {
+            return Files.readAllLines(Checkout.path("gateway-server/core/src/test/resources/stored/" + file)).stream()
+                    .filter(line -> !line.startsWith("#") && !line.startsWith("--"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Returns the enum constants that none of the values contains, and the record components that are null, empty, zero
+     * or false in all of them. A writer may omit such a component, so a fixture does not pin its name.
+     */
+    public static Set<String> uncovered(Collection<?> values) throws ReflectiveOperationException {
+        StoredFixtures coverage = new StoredFixtures();
+        coverage.visit(values);
+        return Sets.difference(coverage.declared, coverage.covered);
+    }
+
+    /** Returns whether the value differs from its type's default. */
+    private boolean visit(@Nullable Object value) throws ReflectiveOperationException {
+        if (value instanceof Map<?, ?> map) {
+            return visit(map.keySet()) && visit(map.values());
+        } else if (value instanceof Collection<?> elements) {
+            for (Object element : elements) {
+                visit(element);
+            }
+            return !elements.isEmpty();
+        } else if (value instanceof Enum<?> constant) {
+            String prefix = constant.getDeclaringClass().getName() + ".";
+            for (Enum<?> other : constant.getDeclaringClass().getEnumConstants()) {
+                declared.add(prefix + other.name());
+            }
+            covered.add(prefix + constant.name());
+        } else if (value instanceof Record) {
+            for (RecordComponent component : value.getClass().getRecordComponents()) {
+                String name = value.getClass().getName() + "." + component.getName();
+                declared.add(name);
+                Method accessor = component.getAccessor();
+                accessor.setAccessible(true);
+                if (visit(accessor.invoke(value))) {
+                    covered.add(name);
+                }
+            }
+        } else if (value != null && !value.getClass().getName().startsWith("java.")) {
+            throw new AssertionError("cannot list the stored fields of " + value.getClass() + "; make it a record");
+        }
+        return value != null && !List.<Object>of("", 0, 0L, false).contains(value);
+    }
+}
