@@ -28,6 +28,8 @@ final class PodmanHost implements AutoCloseable {
     /** The final cat exits with this JVM, which holds its standard input. Until then, the shell reaps orphans. */
     private static final String SET_UP = """
             for directory in /run /var/lib /var/tmp /dev/shm; do mount -t tmpfs tmpfs $directory; done
+            # crun refuses a host that mixes both versions of cgroups.
+            [[ -e /sys/fs/cgroup/cgroup.controllers ]] || mount -t cgroup2 -o ro none /sys/fs/cgroup
             mount --bind hosts /etc/hosts
             "$0" link set lo up
             echo started
