@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.process.StopSignal;
+import io.rollcall.text.Consequences;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,9 @@ final class ApplyCommand extends AdminCommand {
             String result = text(reply, "result");
             String summary = result.equals("updated") ? "updated: " + String.join(", ", changes) : result;
             output.print(Json.fields(reply), "namespace " + name + " " + summary + (isDryRun ? " (dry run)" : ""));
+            if (result.equals("updated") && changes.contains("kubernetes")) {
+                output.warn(Consequences.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", name));
+            }
             return ExitCode.OK;
         } catch (AdminException e) {
             if (!isWatching && (e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.CREDENTIALS)) {

@@ -116,6 +116,9 @@ final class NamespaceCommand {
                 throw new IllegalArgumentException("give at least one setting to change (see --help)");
             }
             ManagedNamespaceFormat.print(output, api.send("PATCH", path(), body));
+            if (body.containsKey("kubernetes")) {
+                output.warn(Consequences.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", namespace));
+            }
             options.warnIfRisky(output);
         }
     }

@@ -67,7 +67,7 @@ final class NamespaceOptions {
             description = "Lets the pods of a StatefulSet enroll with their service account's token. The rule is a"
                     + " comma-separated list of KEY=VALUE with the keys namespace, service-account, stateful-set and"
                     + " node-ids. For another Kubernetes cluster than the gateway's, add issuer, jwks (a URL) and"
-                    + " optionally jwks-ca (a file). 'none' removes the rule.")
+                    + " optionally jwks-ca (a file). 'none' removes the rule, but does not revoke its pods.")
     private @Nullable String kubernetes;
 
     /** Returns the API's fields for the options that were given. */

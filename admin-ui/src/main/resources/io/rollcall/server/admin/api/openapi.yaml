@@ -90,7 +90,8 @@ paths:
         A definition with `managed: true` declares a managed namespace, whose CA is never replaced. Any other
         replaces the namespace's trust. Settings that the definition omits keep their values. Invalid trust, an older
         CRL, a change of kind and an imported namespace are refused with 409. The body may have 9 MiB. Requires an
-        administrator of all namespaces.
+        administrator of all namespaces. Removing or changing a Kubernetes rule does not revoke its pods, whose
+        credentials work for up to an hour.
       parameters:
         - {name: dry_run, in: query, schema: {type: boolean}, description: Validates and changes nothing.}
         - {name: trust_only, in: query, schema: {type: boolean}, description: Changes only trust and the Kubernetes rule. Creates nothing.}
@@ -725,7 +726,9 @@ components:
         bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         kubernetes:
           oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
-          description: Replaces the whole rule. Null removes the rule.
+          description: >-
+            Replaces the whole rule. Null removes the rule. Pods that no longer match cannot renew, but their
+            credentials work for up to an hour unless you revoke their nodes.
     NamespaceSettings:
       type: object
       allOf: [{$ref: "#/components/schemas/SettingChanges"}]
@@ -746,7 +749,9 @@ components:
         bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         kubernetes:
           oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
-          description: Replaces the whole rule. Null removes the rule.
+          description: >-
+            Replaces the whole rule. Null removes the rule. Pods that no longer match cannot renew, but their
+            credentials work for up to an hour unless you revoke their nodes.
     KubernetesRule:
       description: Lets the pods of one StatefulSet enroll with their service account's token.
       type: object

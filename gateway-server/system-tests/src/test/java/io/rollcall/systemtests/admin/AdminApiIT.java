@@ -335,9 +335,9 @@ class AdminApiIT {
                                 .kubernetesJoinToken("shop")
                                 .orElseThrow()
                                 .format());
-        assertThat(cli.ok("namespace configure shop --kubernetes none").out())
-                .contains("10m")
-                .doesNotContain("pods");
+        AdminCli.Result removal = cli.ok("namespace configure shop --kubernetes none");
+        assertThat(removal.out()).contains("10m").doesNotContain("pods");
+        assertThat(removal.err()).contains("does not stop the pods", "revoke their nodes");
 
         cli.assertFails("namespace delete shop", 2, "pass --yes");
 

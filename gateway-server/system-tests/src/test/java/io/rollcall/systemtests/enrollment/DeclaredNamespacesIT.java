@@ -104,7 +104,10 @@ class DeclaredNamespacesIT {
         assertThat(cli.ok(command + " --dry-run").out())
                 .contains("updated: credential-lifetime, discovery-credentials, heartbeat-interval, kubernetes");
         assertThat(record("shop")).contains(created);
-        cli.ok(command);
+        for (String options : List.of(" --dry-run", " --dry-run --json", "")) {
+            assertThat(cli.ok(command + options).err()).contains("does not stop the pods", "revoke their nodes");
+        }
+        assertThat(cli.ok(command).err()).as("unchanged").isEmpty();
         ManagedNamespace updated = record("shop").orElseThrow().issued();
         assertThat(updated.settings()).isEqualTo(IssuanceRules.DEFAULT);
         assertThat(updated.authorities()).isEqualTo(created.issued().authorities());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.grpc.StatusRuntimeException;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.base.config.NamespaceSettings;
@@ -25,6 +26,8 @@ import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
@@ -304,5 +307,16 @@ class PodEnrollmentIT {
                     .isInstanceOf(ChangeRefusedException.class)
                     .hasMessageContaining(message);
         });
+    }
+
+    @Test
+    void e4_afterTheRuleIsRemoved_aPodKeepsItsAccess_untilItIsRevoked() throws Exception {
+        try (MemberChannel pod = send(newKey(), token("web-0", "a", 0)).connect(gateway)) {
+            configure(IssuanceRules.DEFAULT);
+            assertThat(NodeCalls.listed(pod)).isEmpty();
+
+            admin.revoke(namespace, IdentityName.node(10));
+            assertThatThrownBy(() -> NodeCalls.listed(pod)).isInstanceOf(StatusRuntimeException.class);
+        }
     }
 }
