@@ -20,6 +20,12 @@ public record CertificateAuthority(Credential credential, Clock clock) {
     /** The default lifetime of certificates. */
     public static final Duration LIFETIME = Duration.ofDays(30);
 
+    /**
+     * How long before its creation a long-lived CA becomes valid. A CA is not renewed when a clock is set back, so this
+     * period covers any error that a wrong time zone can cause.
+     */
+    public static final Duration CA_BACKDATE = Duration.ofDays(1);
+
     private static final Duration BACKDATE = Duration.ofMinutes(1);
 
     /** Creates a self-signed CA. The spec usually comes from {@link CertificateSpec#authority}. */

@@ -45,8 +45,6 @@ public final class ClusterCa {
     /** Nothing renews these certificates, so they must outlast the cluster. */
     private static final Duration LIFETIME = Duration.ofDays(36_500);
 
-    private static final Duration CLOCK_SKEW = Duration.ofDays(1);
-
     /** MongoDB recognizes members by the unit. etcd takes the common name as the user, who must manage members. */
     private static final String MEMBER_SUBJECT = "O=Rollcall,OU=member,CN=root";
 
@@ -93,7 +91,7 @@ public final class ClusterCa {
     void create(String clusterId) throws IOException {
         Instant now = Instant.now();
         CertificateSpec spec = CertificateSpec.authority("CN=Rollcall cluster " + clusterId)
-                .validity(now.minus(CLOCK_SKEW), now.plus(LIFETIME));
+                .validity(now.minus(CertificateAuthority.CA_BACKDATE), now.plus(LIFETIME));
         Credential ca = CertificateAuthority.selfSigned(spec, Clock.systemUTC()).credential();
         store((ca.keyPem() + ca.certificatePem()).getBytes(StandardCharsets.UTF_8));
     }

@@ -3,9 +3,12 @@ package io.rollcall.cli.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.pem.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,5 +86,14 @@ class ClusterCaTest {
         assertThat(ca.writeClientFiles(dir.resolve("b"), "app")).contains("cert.pem", "key.pem");
         assertThatThrownBy(() -> ca.writeClientFiles(dir.resolve("c"), "a,OU=b"))
                 .hasMessageContaining("--user");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ca.pem", "member.pem"})
+    void aNewCertificate_staysValid_ifTheClockIsSetBack(String name) throws Exception {
+        byte[] pem = Files.readAllBytes(ca.directory().resolve(name));
+
+        assertThat(Pem.certificates(pem).get(0).getNotBefore())
+                .isBefore(Instant.now().minus(Duration.ofHours(23)));
     }
 }

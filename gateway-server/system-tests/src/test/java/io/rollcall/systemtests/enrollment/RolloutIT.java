@@ -264,4 +264,28 @@ class RolloutIT {
             command.awaitText("renewed node/1");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"none, 1, 1", "none, 23, 1", "scheduled, 1, 1", "forced, 1, 2", "immediate, 1, 2", "immediate, 23, 2"})
+    void afterTheClockIsSetBack_theSameCaSigns_andItsCertificatesAreAccepted(String rotation, int hours, int signer)
+            throws Exception {
+        EnrollmentClient key = new EnrollmentClient(namespace);
+        key.enroll(gateway, admin.token(namespace, "node/1"));
+        // This node stays offline, so that the rotation does not advance by itself.
+        new EnrollmentClient(namespace).enroll(gateway, admin.token(namespace, "node/2"));
+        if (!rotation.equals("none")) {
+            admin.admin().rotateCa(ADMIN, namespace, rotation.equals("immediate"));
+        }
+        if (rotation.equals("forced")) {
+            admin.admin().forceRotation(ADMIN, namespace);
+        }
+
+        gateway.clock().stepWallClock(Duration.ofHours(-hours));
+        EnrollmentClient.Reply renewed = key.renew(gateway, "node/1");
+
+        assertThat(renewed.certificate().getIssuerX500Principal().getName()).contains("namespace CA " + signer);
+        try (MemberChannel node = renewed.connect(gateway)) {
+            assertThat(NodeCalls.listed(node)).isEmpty();
+        }
+    }
 }

@@ -26,7 +26,7 @@ public final class GatewayCa {
     private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(90);
 
     /** A client whose clock is slow must not refuse a certificate that has just been issued. */
-    private static final Duration BACKDATE = Duration.ofDays(1);
+    private static final Duration BACKDATE = CertificateAuthority.CA_BACKDATE;
 
     private static final int KEY_CERT_SIGN = 5; // Bit index in KeyUsage, RFC 5280 §4.2.1.3
 

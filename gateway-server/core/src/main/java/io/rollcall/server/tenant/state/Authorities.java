@@ -43,7 +43,7 @@ public final class Authorities {
         CertificateSpec spec = CertificateSpec.authority(
                         "O=" + namespace.name() + ",OU=" + namespace.id() + ",CN=Rollcall namespace CA " + generation)
                 .uri("spiffe://" + trustDomain)
-                .validity(now.minus(SigningKeys.MAX_CLOCK_SKEW), now.plus(CA_LIFETIME));
+                .validity(now.minus(CertificateAuthority.CA_BACKDATE), now.plus(CA_LIFETIME));
         Credential ca = CertificateAuthority.selfSigned(spec, clock).credential();
         ECPrivateKey tokenKey = (ECPrivateKey) Keys.generate().getPrivate();
         return Authority.of(

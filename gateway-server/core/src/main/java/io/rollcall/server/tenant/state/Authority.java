@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param generation the number of this CA within its namespace, from 1
  * @param certificate the CA's certificate in PEM format
  * @param tokenKey the public key that verifies tokens, as a JWK
- * @param encryptedKeys both private keys, as a JWE that only the master key decrypts (E5)
+ * @param encryptedKeys both private keys, as a JWE that only the master key decrypts (E5), or empty once a
+ *     successor has taken over ahead of the schedule
  * @param signsFrom the time from which the gateways issue credentials with this CA
  * @param retiresAt the time at which the gateways stop trusting this CA, or null if it has no successor
  * @param checksum reveals damage to the certificate and the keys at a start, which does not parse them (D3)
@@ -40,6 +41,11 @@ public record Authority(
 
     public boolean isRetired(Instant now) {
         return retiresAt != null && !now.isBefore(retiresAt);
+    }
+
+    /** Returns a CA that is only trusted. It cannot sign again, even if the clock is set back. */
+    Authority withoutKeysUntil(Instant retirement) {
+        return of(generation, certificate, tokenKey, "", signsFrom).retiringAt(retirement);
     }
 
     Authority signingFrom(Instant time) {

@@ -28,8 +28,8 @@ public record ManagedNamespace(
         Instant longerCredentialsUntil) {
 
     public ManagedNamespace {
-        if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
-            throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");
+        if (authorities.stream().allMatch(ca -> ca.retiresAt() != null || ca.encryptedKeys().isEmpty())) {
+            throw new IllegalArgumentException("a managed namespace needs a CA that has keys and does not retire");
         }
         authorities = List.copyOf(authorities);
     }
@@ -41,11 +41,13 @@ public record ManagedNamespace(
 
     /** Returns the CA that issues credentials. */
     public Authority signing(Instant now) {
-        List<Authority> trusted = trusted(now);
-        return trusted.stream()
+        List<Authority> withKeys = trusted(now).stream()
+                .filter(ca -> !ca.encryptedKeys().isEmpty())
+                .toList();
+        return withKeys.stream()
                 .filter(ca -> !now.isBefore(ca.signsFrom()))
                 .reduce((older, newer) -> newer)
-                .orElse(trusted.get(0));
+                .orElse(withKeys.get(0));
     }
 
     /** Returns the CA that was created last. An identity with a certificate from another one still uses an old CA. */
@@ -67,7 +69,7 @@ public record ManagedNamespace(
         if (signing(now).equals(newest())) {
             return withAuthorities(List.of(newest()));
         }
-        return withAuthorities(List.of(signing(now).retiringAt(lastExpiry(now)), newest().signingFrom(now)));
+        return withAuthorities(List.of(signing(now).withoutKeysUntil(lastExpiry(now)), newest().signingFrom(now)));
     }
 
     /** Returns the time by which all credentials that were issued until {@code now} have expired. */

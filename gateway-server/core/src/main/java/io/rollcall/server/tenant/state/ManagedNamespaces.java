@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -149,7 +150,10 @@ public record ManagedNamespaces(
         Instant retiresAt =
                 immediately ? allRenewed : allRenewed.plus(namespace.settings().credentialLifetime());
         List<Authority> next = new ArrayList<>();
-        trusted.forEach(old -> next.add(old.retiresAt() == null ? old.retiringAt(retiresAt) : old));
+        for (Authority old : trusted) {
+            Instant retirement = Objects.requireNonNullElse(old.retiresAt(), retiresAt);
+            next.add(immediately ? old.withoutKeysUntil(retirement) : old.retiringAt(retirement));
+        }
         next.add(requireMasterKey()
                 .create(namespace.ref(), namespace.newest().generation() + 1, trustDomain.get(), signsFrom));
         ManagedNamespace rotated = namespace.withAuthorities(next);
