@@ -110,6 +110,16 @@ run_server() {
   launch "$home/conf/jvm.options" "$@"
 }
 
+# protect_directory PATH USER_ID: creates the directory if it is missing, and fails if anyone but that user and root could
+# replace it. PATH is absolute. Each parent is checked before its child, so a checked directory cannot change afterward.
+# A symbolic link fails too, because its target has other parents.
+protect_directory() {
+  [ -z "$1" ] || protect_directory "${1%/*}" "$2" || return 1
+  [ -e "${1:-/}" ] || mkdir -m 700 "$1" || return 1
+  # In a sticky directory, such as /tmp, users cannot rename each other's files.
+  [ -n "$(find "${1:-/}" -prune -type d \( -user 0 -o -user "$2" \) \( -perm -1000 -o ! -perm -020 ! -perm -002 \))" ]
+}
+
 # use_class_cache KIND CLASS: sets $archive to the user's class-data archive for one KIND of short commands, which halves
 # their time. If there is none, this run lists its classes, and a background process archives them after it has exited.
 # A run counts only if it has loaded CLASS, which shows that it has reached a gateway.
@@ -117,14 +127,16 @@ run_server() {
 use_class_cache() {
   prepare_java
   # The cache is optional, and a minimal image may lack the programs that it needs.
-  for program in cksum find grep ls mkdir mv rm sleep wc; do
+  for program in cksum find grep id ls mkdir mv rm sleep wc; do
     command -v "$program" >/dev/null || return 0
   done
   # An archive is code, so root must not use another user's, as after "sudo -E".
   [ -O "${XDG_CACHE_HOME:-${HOME:-}}" ] || return 0
   cache=${XDG_CACHE_HOME:-$HOME/.cache}/rollcall
   case $cache in *[:%]* | [!/]*) return 0 ;; esac # The JVM would interpret these characters.
-  { [ -d "$cache" ] || (umask 077 && mkdir -p "$cache" 2>/dev/null); } && [ -O "$cache" ] || return 0
+  protect_directory "$cache" "$(id -u)" 2>/dev/null && [ -O "$cache" ] || return 0
+  # The modes of the files depend on the umask, so no other user may enter the directory.
+  [ -n "$(find "$cache" -prune ! -perm -010 ! -perm -001)" ] || return 0
   # The JVM ignores the archive after a jar's timestamp has changed.
   entry=$(class_archive "$(LC_ALL=C TZ=UTC ls -ln "$home/lib")")
   entry=${entry##*-}
@@ -132,7 +144,7 @@ use_class_cache() {
 
   # A truncated archive crashes the JVM, so the file's name is its size. The JVM detects other damage.
   for file in "$entry"/[0-9]*; do
-    if [ -r "$file" ] && [ "$(($(wc -c <"$file")))" = "${file##*/}" ]; then
+    if [ -O "$file" ] && [ -r "$file" ] && [ "$(($(wc -c <"$file")))" = "${file##*/}" ]; then
       archive=$file cache_option=-XX:+VerifySharedSpaces
       return
     fi

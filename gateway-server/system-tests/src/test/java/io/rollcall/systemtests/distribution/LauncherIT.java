@@ -9,9 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the launchers in {@code bin/}. Most tests replace Java with a script that prints its arguments. */
@@ -134,5 +137,49 @@ class LauncherIT {
                                 "rollcall: Java was not found. Install Java 17 or later, and add it to PATH or set JAVA_HOME."));
         assertThat(launch("JAVA_HOME=/nowhere \"$1/rollcall\"").output())
                 .startsWith("rollcall: JAVA_HOME is /nowhere, which has no bin/java.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, true",
+        "chmod 1777 users/me, true",
+        "chmod 777 users, false",
+        "chmod 757 users/me, false",
+        "chmod 775 users/me/.cache, false",
+        "chmod 1777 $cache, false",
+        "chmod 710 $cache, false",
+        "mv $cache moved; ln -s $PWD/moved $cache, false",
+        "mv users/me/.cache moved; ln -s $PWD/moved users/me/.cache, false"
+    })
+    void theClassCache_isUsed_onlyIfNoOtherUserCanChangeIt(String change, boolean isUsed) throws Exception {
+        assertCacheUse(change, isUsed);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"users", "users/me/.cache", "$cache", "$cache/*/0"})
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void theClassCache_isIgnored_ifAnotherUserOwnsAPartOfItsPath(String path) throws Exception {
+        assertCacheUse("chown 12345 " + path, false);
+    }
+
+    private void assertCacheUse(String change, boolean isUsed) throws Exception {
+        // The first run creates the entry. This "rm" keeps its background process from deleting the entry again.
+        List<String> arguments = jvmArguments("""
+                umask 022
+                mkdir -p users/me tools
+                echo '#!/bin/sh' >tools/rm; chmod +x tools/rm
+                export HOME="$(pwd -P)/users/me" XDG_CACHE_HOME= PATH="$PWD/tools:$PATH"
+                cache=users/me/.cache/rollcall
+                "$1/rollcall" node list >/dev/null
+                for entry in $cache/*; do : >"$entry/0"; done
+                %s
+                "$1/rollcall" node list
+                """.formatted(change));
+
+        assertThat(arguments).startsWith(TOOL_OPTIONS).endsWith("node", "list");
+        assertThat(arguments)
+                .filteredOn(argument -> argument.startsWith("-XX:SharedArchiveFile="))
+                .hasSize(isUsed ? 1 : 0);
     }
 }
