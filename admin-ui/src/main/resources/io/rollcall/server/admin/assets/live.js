@@ -78,10 +78,14 @@ function connect() {
   });
 }
 
+// A reload would lose a new join token, which is shown only once. Another gateway of a cluster may not know that token
+// yet (404), or may be behind and request a reload (503). Only the end of the session (401) leaves such a page.
+document.body.addEventListener('htmx:beforeOnLoad', (event) => {
+  if (event.detail.xhr.status > 401 && content.querySelector('.join-command')) event.preventDefault();
+});
 // A 404 means that the item on this page was removed or is no longer accessible. Reload to show the error page.
-// A reload would lose a new join token, however, and another gateway of a cluster may not know that token yet.
 document.body.addEventListener('htmx:responseError', (event) => {
-  if (event.detail.xhr.status === 404 && !content.querySelector('.join-command')) location.reload();
+  if (event.detail.xhr.status === 404) location.reload();
 });
 // A refresh replaces <details> elements, so remember which ones the user opened or closed and restore that state.
 const isOpenById = new Map();

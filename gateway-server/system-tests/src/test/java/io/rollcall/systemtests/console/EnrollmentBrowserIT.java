@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.cli.Main;
 import io.rollcall.client.GatewayClient;
@@ -19,6 +20,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,8 @@ class EnrollmentBrowserIT {
             page.press("#name", "Enter");
 
             String command = createToken();
+            failRefresh(503, Map.of("HX-Refresh", "true"));
+            failRefresh(404, Map.of());
             assertThat(run(command, "first")).contains("node/1");
             assertThat(step(1)).containsText("Enrolled as node 1");
             assertThat(step(2)).hasAttribute("data-state", "waiting");
@@ -86,7 +90,10 @@ class EnrollmentBrowserIT {
                         .contains("revoked");
                 ConsoleBrowser.screenshot(page, "enrollment-flow-revoked");
             }
-            assertThat(BROWSER.errors()).isEmpty();
+            assertThat(BROWSER.errors())
+                    .satisfiesExactly(
+                            error -> assertThat(error).contains("503"),
+                            error -> assertThat(error).contains("404"));
         }
     }
 
@@ -103,6 +110,16 @@ class EnrollmentBrowserIT {
         page.waitForURL(Pattern.compile("/connect\\?namespace=orders&token=[a-z0-9]{12}$"));
         assertThat(step(0)).hasAttribute("data-state", "waiting");
         return page.getByTestId("command").locator("pre").textContent();
+    }
+
+    /** Answers one refresh like a gateway that is behind, or that does not know the token yet. */
+    private void failRefresh(int status, Map<String, String> headers) {
+        page.route(
+                Pattern.compile("/connect\\?"),
+                route -> route.fulfill(new Route.FulfillOptions().setStatus(status).setHeaders(headers)),
+                new Page.RouteOptions().setTimes(1));
+        page.evaluate("htmx.ajax('GET', location.href, { source: '#live', swap: 'none' })");
+        assertThat(page.getByTestId("command")).isVisible();
     }
 
     /** Runs a command of the page with another credentials directory, and returns its output. */
