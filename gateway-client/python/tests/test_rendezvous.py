@@ -76,7 +76,7 @@ class RendezvousTest(AgentCase):
         eventually(lambda: second.restart_reasons() == 1, "the loss is noticed")
         first._session._heartbeat_interval = 0.02
         eventually(lambda: first.is_closed, "the removed agent notices its removal")
-        self.assertRaisesRegex(ClosedError, "evicted", first.restart_reasons)
+        self.assertRaisesRegex(ClosedError, "evicted.*Start the agent again", first.restart_reasons)
         joining += self.enter(second)
         self.await_message("Node 3 is waiting for nodes [1] to leave round 2")
         self.assert_round(joining + self.enter(third), 3, (3, 1, 0))
@@ -87,6 +87,14 @@ class RendezvousTest(AgentCase):
         self.assertRaisesRegex(ClosedError, "job job has finished", waiting.result, TIMEOUT)
         eventually(lambda: 3 not in third._view.nodes, "the finished agent has left")
         self.assertEqual(0, third.restart_reasons(), "the remaining workers may finish")
+
+    def test_a_replaced_agent_advises_separate_credentials(self):
+        first = self.agent(1)
+        self.agent(1)
+        first._reaches_gateway()
+        eventually(lambda: first.is_closed, "the first agent notices its replacement")
+        for call in first.restart_reasons, first.next_round:
+            self.assertRaisesRegex(ClosedError, "replaced.*--rdzv-conf credentials=DIR", call)
 
     def test_h1_consecutive_jobs_are_never_degraded_and_leave_the_cluster_empty(self):
         operator = self.operator(self.gateway)

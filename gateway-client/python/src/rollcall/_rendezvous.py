@@ -30,6 +30,7 @@ from ._rounds import (
     queue,
 )
 from ._session import EligibleSession
+from ._session_events import SessionState
 from ._watch import ClusterView
 from .v1 import gateway_pb2 as pb
 
@@ -37,6 +38,15 @@ _log = logging.getLogger("rollcall")
 _POLL_INTERVAL = 0.2
 _RETRY_DELAY = 1.0  # By default, a gateway accepts one write per second from a node.
 _FIRST_LOG_DELAY = 10.0
+_ADVICE = {
+    SessionState.REPLACED: (
+        "another process has registered with the same credentials. Give each agent its own directory with"
+        " --rdzv-conf credentials=DIR, also if the agents share a host"
+    ),
+    SessionState.EVICTED: (
+        "an operator has evicted or revoked the node. Start the agent again, with new credentials if it was revoked"
+    ),
+}
 
 T = TypeVar("T")
 
@@ -368,5 +378,7 @@ class Rendezvous:
             self._changed.wait(_POLL_INTERVAL)
 
     def _require_session(self) -> None:
-        if self._session.state.is_terminal:
-            raise ClosedError(f"the session of node {self.node_id} has ended with state {self._session.state.value}")
+        state = self._session.state
+        if state.is_terminal:
+            problem = f"the session of node {self.node_id} has ended with state {state.value}"
+            raise ClosedError(f"{problem}; {_ADVICE[state]}" if state in _ADVICE else problem)
