@@ -9,6 +9,7 @@ import io.rollcall.text.Printable;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -28,6 +29,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * implementations from the archive.
  */
 final class ErrorHandler implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    private static final List<String> NODE_OPTIONS = List.of("--credentials", "--target", "--server-name");
+
     private final boolean isJson;
 
     /** Searches the raw arguments for {@code --json}, because the error may be that the arguments cannot be parsed. */
@@ -81,24 +84,41 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
             Map<String, Object> details = new LinkedHashMap<>();
             details.put("code", e.code());
             e.reason().ifPresent(reason -> details.put("reason", reason));
-            return fail(line, message, ExitCode.of(e), details);
+            return fail(line, message + sources(line, ExitCode.of(e), NODE_OPTIONS), ExitCode.of(e), details);
         }
         if (problem instanceof EnrollmentException e) {
             return fail(line, message, ExitCode.of(e), Map.of("reason", e.reason()));
         }
         if (problem instanceof AdminException e) {
-            return fail(line, message, e.exitCode(), Map.of("reason", e.reason()));
+            String source = sources(line, e.exitCode(), List.of("--admin"));
+            return fail(line, message + source, e.exitCode(), Map.of("reason", e.reason()));
         }
         if (problem instanceof SupervisorException e) {
             return fail(line, message, e.needsOperator() ? ExitCode.REFUSED : ExitCode.SERVER_FAILED);
         }
         if (problem instanceof CredentialsException) {
-            return fail(line, message, ExitCode.CREDENTIALS);
+            return fail(line, message + sources(line, ExitCode.CREDENTIALS, NODE_OPTIONS), ExitCode.CREDENTIALS);
         }
         if (problem instanceof IllegalArgumentException || problem instanceof IllegalStateException) {
             return fail(line, message, ExitCode.USAGE);
         }
         return fail(line, "internal error: " + problem, ExitCode.INTERNAL_ERROR);
+    }
+
+    /**
+     * Names the environment variables that have supplied these options, if a leftover one could explain the failure.
+     * Their values are omitted, because they may be pasted secrets.
+     */
+    private static String sources(CommandLine line, int exitCode, List<String> options) {
+        List<String> variables = options.stream()
+                .filter(option -> line.getCommandSpec().findOption(option) != null)
+                .filter(option -> !line.getParseResult().hasMatchedOption(option))
+                .map(option -> option.replace("--", "ROLLCALL_").replace('-', '_').toUpperCase(Locale.ROOT))
+                .filter(variable -> !System.getenv().getOrDefault(variable, "").isEmpty())
+                .toList();
+        return variables.isEmpty() || (exitCode != ExitCode.UNREACHABLE && exitCode != ExitCode.CREDENTIALS)
+                ? ""
+                : " (this command used " + String.join(" and ", variables) + " from the environment)";
     }
 
     int fail(CommandLine line, String message, int exitCode) {
