@@ -1,6 +1,7 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.file.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -97,7 +98,7 @@ final class ApiTokenCommand {
             } catch (NoSuchFileException e) {
                 throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": no such directory");
             } catch (IOException e) {
-                throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": " + e);
+                throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": " + FileErrors.reason(e));
             }
         }
 

@@ -4,9 +4,9 @@ import io.rollcall.cli.supervisor.ClusterCa;
 import io.rollcall.cli.supervisor.Volume;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
+import io.rollcall.file.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +35,7 @@ final class VolumeCommand {
         try {
             return command.call();
         } catch (IOException | UncheckedIOException e) {
-            String reason = e instanceof FileSystemException ? e.toString() : e.getMessage();
-            output.error("cannot use the volume: " + reason, ExitCode.WRITE_FAILED, "write_failed");
+            output.error("cannot use the volume: " + FileErrors.describe(e), ExitCode.WRITE_FAILED, "write_failed");
             return ExitCode.WRITE_FAILED;
         }
     }

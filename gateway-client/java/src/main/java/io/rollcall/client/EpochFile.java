@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.rollcall.file.DurableFiles;
+import io.rollcall.file.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +77,7 @@ public final class EpochFile {
                 DurableFiles.forceParentDirectory(file);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + file + ": " + e, e);
+            throw new UncheckedIOException("cannot delete " + file + ": " + FileErrors.reason(e), e);
         }
     }
 
@@ -95,7 +96,7 @@ public final class EpochFile {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + file + ": " + e, e);
+            throw new UncheckedIOException("cannot read " + file + ": " + FileErrors.reason(e), e);
         }
     }
 
@@ -106,7 +107,7 @@ public final class EpochFile {
             Files.createDirectories(file.getParent());
             DurableFiles.write(file, line.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + file + ": " + e, e);
+            throw new UncheckedIOException("cannot write " + file + ": " + FileErrors.reason(e), e);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
 import io.rollcall.file.DurableFiles;
+import io.rollcall.file.FileErrors;
 import io.rollcall.net.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,8 +84,7 @@ public final class MemberSupervisor {
         } catch (IOException | RuntimeException e) {
             // A stop interrupts this thread, and can also reach the server or a write to the volume first.
             if (membership != null && !Thread.currentThread().isInterrupted()) {
-                membership.recordFailure(
-                        e instanceof SupervisorException ? String.valueOf(e.getMessage()) : e.toString());
+                membership.recordFailure(FileErrors.describe(e));
             }
             throw e;
         } finally {
@@ -157,7 +157,7 @@ public final class MemberSupervisor {
                 DurableFiles.write(volume.viewFile(), (viewFormat.apply(view) + "\n").getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
-            node.log().accept("cannot store the view: " + e);
+            node.log().accept("cannot store the view: " + FileErrors.describe(e));
         }
     }
 
@@ -169,7 +169,7 @@ public final class MemberSupervisor {
             if (volume.state().phase() != Phase.MEMBER || decision.role().isEmpty()) {
                 throw e;
             }
-            node.log().accept("cannot store the volume's state: " + e);
+            node.log().accept("cannot store the volume's state: " + FileErrors.describe(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.cli.supervisor;
 
+import io.rollcall.file.FileErrors;
 import io.rollcall.text.Durations;
 import io.rollcall.text.Printable;
 import java.io.IOException;
@@ -95,7 +96,7 @@ final class Subprocess {
             hook = new Subprocess(
                     prepare(List.of("/bin/sh", "-c", command), variables).start());
         } catch (IOException | OutOfMemoryError e) { // The JVM throws the error if it cannot create a thread.
-            return new Result(CANNOT_EXECUTE, List.of(e.toString()));
+            return new Result(CANNOT_EXECUTE, List.of(FileErrors.describe(e)));
         }
         try {
             return hook.awaitResult(timeout);

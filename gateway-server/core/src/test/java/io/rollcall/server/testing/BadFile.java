@@ -33,7 +33,7 @@ public enum BadFile {
             truncateToHalf(bundle);
         }
     },
-    MISSING_BUNDLE("ca.pem cannot be read (NoSuchFileException)") {
+    MISSING_BUNDLE("ca.pem cannot be read (No such file or directory)") {
         @Override
         public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.delete(bundle);
@@ -70,7 +70,7 @@ public enum BadFile {
             Files.writeString(jwks, "{\"keys\":" + "[".repeat(1_000_000));
         }
     },
-    MISSING_KEY_SET("jwks.json cannot be read (NoSuchFileException)") {
+    MISSING_KEY_SET("jwks.json cannot be read (No such file or directory)") {
         @Override
         public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             Files.delete(jwks);

@@ -7,6 +7,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.file.DurableFiles;
+import io.rollcall.file.FileErrors;
 import io.rollcall.pem.KeyPairPem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +16,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -199,7 +199,7 @@ record EnrollmentWriter(Path path) {
     }
 
     private EnrollmentException unwritable(Exception cause) {
-        String detail = cause instanceof FileSystemException e ? e.getReason() : cause.getMessage();
+        String detail = FileErrors.reason(cause);
         if (cause instanceof AccessDeniedException) {
             detail = "permission denied, or the file system is read-only";
         } else if (cause instanceof FileAlreadyExistsException e) {
@@ -208,8 +208,7 @@ record EnrollmentWriter(Path path) {
         return new EnrollmentException(
                 EnrollmentFailures.DIRECTORY_UNWRITABLE,
                 false,
-                "cannot write to " + path + ": "
-                        + (detail == null ? cause.getClass().getSimpleName() : detail)
+                "cannot write to " + path + ": " + detail
                         + " (expected: a writable directory on a file system with links and POSIX permissions)",
                 cause);
     }

@@ -1,7 +1,7 @@
 package io.rollcall.server.base.system;
 
+import io.rollcall.file.FileErrors;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 
 /** Explains to an operator why a file could not be used. */
 public final class FileFailure {
@@ -22,15 +22,6 @@ public final class FileFailure {
     public static String describe(String failure, IOException e, String remedy) {
         return OpenFiles.causedByExhaustion(e)
                 ? failure + " (" + OpenFiles.EXHAUSTED_MESSAGE + "); " + OpenFiles.REMEDY
-                : failure + " (" + reason(e) + "); " + remedy;
-    }
-
-    /**
-     * Returns the cause of the failure. For a {@link FileSystemException}, this method uses {@code getReason()},
-     * because {@code getMessage()} often returns only the file name.
-     */
-    private static String reason(IOException e) {
-        String reason = e instanceof FileSystemException fileError ? fileError.getReason() : e.getMessage();
-        return reason == null ? e.getClass().getSimpleName() : reason;
+                : failure + " (" + FileErrors.reason(e) + "); " + remedy;
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.base.threads;
 
+import io.rollcall.file.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -22,8 +23,7 @@ public final class Program {
         Throwable failure = thrown instanceof UncheckedIOException && cause != null ? cause : thrown;
         String message = failure.getMessage();
         if (failure instanceof FileSystemException) {
-            // Include the exception type, because the message is often only the file name.
-            return failure.getClass().getSimpleName() + ": " + message;
+            return FileErrors.describe(failure);
         }
         if (message != null && (failure instanceof IOException || isValidationError(failure))) {
             return message;

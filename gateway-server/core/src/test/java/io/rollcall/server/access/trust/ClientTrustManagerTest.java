@@ -369,6 +369,6 @@ class ClientTrustManagerTest {
         Path absent = directory.resolve("absent.pem");
         assertThatThrownBy(() -> load(false, absent))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(absent + " cannot be read (NoSuchFileException); check");
+                .hasMessageContaining(absent + " cannot be read (No such file or directory); check");
     }
 }

@@ -213,7 +213,7 @@ class TrustPolicyTest {
         writeCrls(good + TestCrls.of(second).substring(0, 200));
         assertLoadFails("is damaged");
         Files.delete(crl);
-        assertLoadFails(crl + " cannot be read (NoSuchFileException)");
+        assertLoadFails(crl + " cannot be read (No such file or directory)");
     }
 
     /** Customizes a CRL that the first CA issues. */

@@ -20,7 +20,7 @@ class ProgramTest {
     @Test
     void fileErrors_includeTheExceptionTypeAndPath() {
         assertThat(Program.describe(new NoSuchFileException("certs/token.jwt")))
-                .isEqualTo("NoSuchFileException: certs/token.jwt");
+                .isEqualTo("certs/token.jwt: No such file or directory");
     }
 
     @Test
