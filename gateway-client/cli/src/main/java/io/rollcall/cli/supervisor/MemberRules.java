@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether a member's server starts, waits, stops or is refused (S1 to S5). {@link #decide} is a pure function:
@@ -359,15 +361,17 @@ final class MemberRules {
 
     /** Follows the other members, and returns what is still missing. A lost CA never leads to plain text (S5). */
     private Optional<String> awaitCa() {
-        List<String> used = peers.cas(state.cluster());
+        Map<String, List<Integer>> idsByCa = peers.idsByCa(state.cluster());
+        Set<String> used = idsByCa.keySet();
         if (now.view().isEmpty()) {
             return Optional.of("the gateway, because rollcall-ca.pem is missing");
         } else if (used.contains(now.ca())) {
             state = state.with(Mark.WITHOUT_CA, false);
             return Optional.empty();
         } else if (used.size() > 1) {
-            return Optional.of(
-                    "the members to agree on the cluster's CA; finish its replacement, or give all members the same rollcall-ca.pem and restart them");
+            String groups = idsByCa.values().stream().map(List::toString).collect(Collectors.joining(" and "));
+            return Optional.of("the members to agree on the cluster's CA, which differs between the nodes " + groups
+                    + "; finish its replacement, or give all members the same rollcall-ca.pem and restart them");
         } else if (used.contains(SupervisorStatus.NO_CA) && !state.phase().keepsData()) {
             if (!now.ca().isEmpty()) {
                 return Optional.of(

@@ -77,14 +77,13 @@ record Peers(List<Peer> all) {
         return members(own).filter(Peer::isReady).toList();
     }
 
-    /** Returns the different CAs that the ready members have published, or else those of the other active members. */
-    List<String> cas(Cluster own) {
+    /** Returns the ids of the ready members, or else of the other active members, by the CA that they have published. */
+    Map<String, List<Integer>> idsByCa(Cluster own) {
         return members(own)
                 .filter(ready(own).isEmpty() ? Peer::isActive : Peer::isReady)
-                .map(peer -> peer.status().ca())
-                .filter(ca -> !ca.isEmpty())
-                .distinct()
-                .toList();
+                .filter(peer -> !peer.status().ca().isEmpty())
+                .collect(Collectors.groupingBy(
+                        peer -> peer.status().ca(), TreeMap::new, Collectors.mapping(Peer::id, Collectors.toList())));
     }
 
     List<Peer> supervisedAt(String address) {
