@@ -38,9 +38,10 @@ public record EnrollmentModel(ManagedNamespace namespace, List<NodeRow> nodes, R
     /** Returns what happens next to a trusted CA, in the order in which it happens. */
     public List<ScheduledStep> schedule(Authority ca) {
         List<ScheduledStep> steps = new ArrayList<>();
-        if (ca.signsFrom().isAfter(now)) {
+        Authority signing = namespace.signing(now);
+        if (ca.generation() > signing.generation()) {
             steps.add(new ScheduledStep("Starts to issue credentials at the latest", ca.signsFrom()));
-        } else if (ca.equals(namespace.signing(now))) {
+        } else if (ca.equals(signing)) {
             steps.add(new ScheduledStep("Started to issue credentials", ca.signsFrom()));
         }
         if (ca.retiresAt() != null) {

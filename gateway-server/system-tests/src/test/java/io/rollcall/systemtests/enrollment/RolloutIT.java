@@ -281,10 +281,23 @@ class RolloutIT {
         }
 
         gateway.clock().stepWallClock(Duration.ofHours(-hours));
-        EnrollmentClient.Reply renewed = key.renew(gateway, "node/1");
+        Reply renewed = key.renew(gateway, "node/1");
 
         assertThat(renewed.certificate().getIssuerX500Principal().getName()).contains("namespace CA " + signer);
         try (MemberChannel node = renewed.connect(gateway)) {
+            assertThat(NodeCalls.listed(node)).isEmpty();
+        }
+    }
+
+    @Test
+    void anImmediateRotation_replacesACaFromTheFarFuture() throws Exception {
+        gateway.clock().stepWallClock(Duration.ofDays(3));
+        String early = admin.newNamespace();
+        resetClock();
+
+        admin.admin().rotateCa(ADMIN, early, true);
+
+        try (MemberChannel node = enroll(early).connect(gateway)) {
             assertThat(NodeCalls.listed(node)).isEmpty();
         }
     }

@@ -28,8 +28,8 @@ public record ManagedNamespace(
         Instant longerCredentialsUntil) {
 
     public ManagedNamespace {
-        if (authorities.stream().allMatch(ca -> ca.retiresAt() != null || ca.encryptedKeys().isEmpty())) {
-            throw new IllegalArgumentException("a managed namespace needs a CA that has keys and does not retire");
+        if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
+            throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");
         }
         authorities = List.copyOf(authorities);
     }
@@ -42,7 +42,7 @@ public record ManagedNamespace(
     /** Returns the CA that issues credentials. */
     public Authority signing(Instant now) {
         List<Authority> withKeys = trusted(now).stream()
-                .filter(ca -> !ca.encryptedKeys().isEmpty())
+                .filter(ca -> ca.retiresAt() == null || !ca.encryptedKeys().isEmpty())
                 .toList();
         return withKeys.stream()
                 .filter(ca -> !now.isBefore(ca.signsFrom()))
