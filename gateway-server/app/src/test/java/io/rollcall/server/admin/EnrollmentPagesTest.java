@@ -142,6 +142,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 200,
                 "value=\"5m\"",
                 " checked",
+                "does not stop the pods",
                 "value=\"prod\"",
                 "value=\"sa\"",
                 "value=\"0-7\"",
