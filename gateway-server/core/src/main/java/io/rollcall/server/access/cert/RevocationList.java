@@ -2,8 +2,6 @@ package io.rollcall.server.access.cert;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
@@ -13,15 +11,11 @@ import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
@@ -39,31 +33,15 @@ import javax.security.auth.x500.X500Principal;
  * of that CA, because it may reuse the serial numbers.
  *
  * @param source the purpose and path of the file, for error messages
- * @param crls the versions of the CRLs that CAs in the trust bundle have signed
- * @param unverified the issuers of the other CRLs in the file
- * @param serials the serial numbers of revoked certificates, by issuer
- * @param namesakeSerials like {@code serials}, but from unverified CRLs whose issuer has the name of a CA in the bundle
  * @param lifetime the period from {@code thisUpdate} to {@code nextUpdate} of the verified CRL that is due first
  */
-public record RevocationList(
-        String source,
-        List<CrlVersion> crls,
-        List<X500Principal> unverified,
-        Map<X500Principal, SortedSet<byte[]>> serials,
-        Map<X500Principal, SortedSet<byte[]>> namesakeSerials,
-        Optional<Lifetime> lifetime) {
-    static final RevocationList NONE =
-            new RevocationList("", List.of(), List.of(), Map.of(), Map.of(), Optional.empty());
+public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifetime> lifetime) {
+    static final RevocationList NONE = new RevocationList("the definition", List.of(), Optional.empty());
 
     private static final int LARGE_FILE_BYTES = 256 << 10;
     private static final int MAX_CRLS = TrustBundle.MAX_CAS;
     private static final int MAX_ISSUER_BYTES = 2048; // A parsed name is far larger than the budget assumes for a CRL.
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
-
-    /** A sorted array of encodings needs a quarter of the memory of a {@code HashSet<BigInteger>}. */
-    private static final Comparator<byte[]> SERIAL_ORDER = Arrays::compare;
-
-    private static final SortedSet<byte[]> NO_SERIALS = ImmutableSortedSet.copyOf(SERIAL_ORDER, List.of());
 
     /** The latest large file for each purpose. It takes seconds to parse, and is loaded again once it is stored. */
     private static final Cache<String, Parsed> LATEST =
@@ -73,9 +51,6 @@ public record RevocationList(
 
     public RevocationList {
         crls = List.copyOf(crls);
-        unverified = List.copyOf(unverified);
-        serials = Map.copyOf(serials);
-        namesakeSerials = Map.copyOf(namesakeSerials);
     }
 
     /**
@@ -100,11 +75,7 @@ public record RevocationList(
             }
             LATEST.put(purpose, latest);
         }
-        return latest.list.withSource(purpose + ": " + file);
-    }
-
-    private RevocationList withSource(String other) {
-        return new RevocationList(other, crls, unverified, serials, namesakeSerials, lifetime);
+        return new RevocationList(purpose + ": " + file, latest.list.crls, latest.list.lifetime);
     }
 
     private static RevocationList parse(String purpose, InputFile file, TrustBundle bundle, Instant now) {
@@ -114,10 +85,7 @@ public record RevocationList(
             throw new IllegalArgumentException(source + " contains " + all.size() + " CRLs (expected: at most "
                     + MAX_CRLS + "); keep only the latest CRL of each CA");
         }
-        List<CrlVersion> crls = new ArrayList<>();
-        List<X500Principal> unverified = new ArrayList<>();
-        Map<X500Principal, List<byte[]>> serials = new HashMap<>();
-        Map<X500Principal, List<byte[]>> namesakeSerials = new HashMap<>();
+        List<ParsedCrl> crls = new ArrayList<>();
         Stream.Builder<Lifetime> lifetimes = Stream.builder();
         for (X509CRL crl : all) {
             X500Principal issuer = crl.getIssuerX500Principal();
@@ -128,28 +96,21 @@ public record RevocationList(
             Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
             // The JDK sorts all entries in each call of this method.
             Set<? extends X509CRLEntry> entries = Objects.requireNonNullElse(crl.getRevokedCertificates(), Set.of());
-            if (signer.isPresent()) {
-                check(crl, entries, name(source, issuer), now);
-                crls.add(CrlVersion.of(crl, signer.get()));
-                Optional.ofNullable(crl.getNextUpdate())
-                        .ifPresent(date ->
-                                lifetimes.add(new Lifetime(crl.getThisUpdate().toInstant(), date.toInstant())));
-            } else {
-                unverified.add(issuer);
+            check(crl, entries, name(source, issuer), now);
+            crls.add(ParsedCrl.of(crl, entries, signer, bundle));
+            if (signer.isPresent() && crl.getNextUpdate() != null) {
+                lifetimes.add(new Lifetime(crl.getThisUpdate().toInstant(), crl.getNextUpdate().toInstant()));
             }
-            boolean isNamesake = signer.isEmpty()
-                    && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty();
-            List<byte[]> issuerSerials =
-                    (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new ArrayList<>());
-            entries.forEach(entry -> issuerSerials.add(entry.getSerialNumber().toByteArray()));
         }
-        return new RevocationList(
-                source,
-                crls,
-                unverified,
-                Maps.transformValues(serials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
-                Maps.transformValues(namesakeSerials, list -> ImmutableSortedSet.copyOf(SERIAL_ORDER, list)),
-                lifetimes.build().min(Comparator.comparing(Lifetime::end)));
+        return new RevocationList(source, crls, lifetimes.build().min(Comparator.comparing(Lifetime::end)));
+    }
+
+    /** Returns the issuers of the CRLs that no CA in the trust bundle has signed. */
+    public List<X500Principal> unverified() {
+        return crls.stream()
+                .filter(crl -> crl.signer().isEmpty())
+                .map(ParsedCrl::issuer)
+                .toList();
     }
 
     /** Returns the earliest {@code nextUpdate} time of the verified CRLs. */
@@ -205,44 +166,50 @@ public record RevocationList(
     }
 
     /**
-     * Refuses to undo revocations by replacing the active CRL of a trusted CA with an older or unverified CRL, or with
-     * the CRLs of only other CAs. An older CRL is tolerated if the file also contains a CRL that is at least as recent
-     * as the active CRL.
+     * Describes how these CRLs would undo the revocations of an active CRL, whether or not that one is verified. Only a
+     * newer CRL of the same scope may drop an entry, as a CA does when a certificate expires or its hold ends (I3).
      *
      * @param bundle the trust bundle that these CRLs were loaded with
      */
-    void requireCanReplace(RevocationList active, TrustBundle bundle) {
-        for (CrlVersion previous : active.crls) {
-            List<CrlVersion> successors =
-                    crls.stream().filter(previous::hasSameScope).toList();
-            if (successors.isEmpty() && !unverified.isEmpty() && previous.isSignerIn(bundle)) {
-                throw new IllegalArgumentException(name(source, unverified.get(0))
-                        + "is not signed by a CA in the trust bundle, and the CRL of '" + previous.issuer()
-                        + "' is missing; use a CRL from that CA");
-            }
-            boolean isOmitted = !crls.isEmpty()
-                    && crls.stream().noneMatch(crl -> crl.signer().equals(previous.signer()));
-            if (isOmitted) {
-                active.requireDispensable(previous, bundle, source);
-            }
-            if (!successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(previous))) {
-                throw new IllegalArgumentException(name(source, previous.issuer()) + "is older ("
-                        + successors.get(0).describe() + ") than the active CRL (" + previous.describe()
-                        + "); install the latest CRL");
-            }
+    Optional<String> regressionFrom(ParsedCrl active, TrustBundle bundle) {
+        boolean isVerifiable = active.signer().isPresent() && active.isSignerIn(bundle);
+        List<ParsedCrl> successors = crls.stream()
+                .filter(crl -> active.hasSameScope(crl) && (crl.signer().isPresent() || !isVerifiable))
+                .toList();
+        if (successors.stream().anyMatch(active::isOlderThan)) {
+            return Optional.empty();
         }
+        if (successors.isEmpty() && isVerifiable && !unverified().isEmpty()) {
+            return Optional.of(name(source, unverified().get(0))
+                    + "is not signed by a CA in the trust bundle, and the CRL of '" + active.issuer()
+                    + "' is missing; use a CRL from that CA");
+        }
+        boolean readmits = readmitsAnyOf(active, bundle);
+        boolean isOlder = !successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(active));
+        if (isOlder && (isVerifiable || readmits)) {
+            return Optional.of(name(source, active.issuer()) + "is older ("
+                    + successors.get(0).describe() + ") than the active CRL (" + active.describe()
+                    + "); install the latest CRL");
+        }
+        return readmits
+                ? Optional.of(source + " lacks the CRL of '" + active.issuer() + "' (" + active.describe()
+                        + "), whose revoked certificates could be accepted again; add that CRL or a newer one")
+                : Optional.empty();
     }
 
-    /** @throws IllegalArgumentException if one of these CRLs revokes a certificate of a CA in the bundle */
-    public void requireDispensable(TrustBundle bundle) {
-        crls.forEach(crl -> requireDispensable(crl, bundle, "the definition"));
-    }
-
-    private void requireDispensable(CrlVersion crl, TrustBundle bundle, String replacement) {
-        if (!serials.getOrDefault(crl.issuer(), NO_SERIALS).isEmpty() && crl.isSignerIn(bundle)) {
-            throw new IllegalArgumentException(replacement + " lacks the CRL of '" + crl.issuer()
-                    + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
+    /** Returns whether a certificate that the active CRL revokes could be valid with the bundle and these CRLs. */
+    private boolean readmitsAnyOf(ParsedCrl active, TrustBundle bundle) {
+        boolean concernsAnchor = active.isSignerIn(bundle) || bundle.authorities().stream().anyMatch(active::lists);
+        if (!concernsAnchor && !active.maySignerChainTo(bundle)) {
+            return false;
         }
+        // A namesake's entries apply neither to a trust anchor nor to the certificates that it has issued.
+        boolean acceptsNamesakes = active.isNamesake() || !concernsAnchor;
+        List<ParsedCrl> enforced = crls.stream()
+                .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))
+                .toList();
+        return active.serials().stream()
+                .anyMatch(serial -> enforced.stream().noneMatch(crl -> crl.serials().contains(serial)));
     }
 
     private static boolean isSignedBy(X509Certificate ca, X509CRL crl) {
@@ -267,15 +234,12 @@ public record RevocationList(
         for (int i = 0; i < path.size(); i++) {
             X509Certificate certificate = path.get(i);
             boolean isIssuedByIntermediate = i < path.size() - 2;
-            if (isListed(serials, certificate) || (isIssuedByIntermediate && isListed(namesakeSerials, certificate))) {
-                return Optional.of(certificate);
+            for (ParsedCrl crl : crls) {
+                if ((isIssuedByIntermediate || !crl.isNamesake()) && crl.lists(certificate)) {
+                    return Optional.of(certificate);
+                }
             }
         }
         return Optional.empty();
-    }
-
-    private static boolean isListed(Map<X500Principal, SortedSet<byte[]>> byIssuer, X509Certificate certificate) {
-        return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), NO_SERIALS)
-                .contains(certificate.getSerialNumber().toByteArray());
     }
 }

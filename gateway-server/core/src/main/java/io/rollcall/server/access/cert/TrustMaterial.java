@@ -16,7 +16,7 @@ import java.util.Optional;
  * The CAs and CRLs of a namespace, or of the peer gateways. Immutable.
  *
  * <p>Loading depends only on the files and the time, never on the material that is active. A reload additionally calls
- * {@link #requireCanReplace}, which can only refuse. A restart therefore accepts whatever a reload has accepted (I3).
+ * {@link #checkReplacement}, which can only refuse. A restart therefore accepts whatever a reload has accepted (I3).
  *
  * <p>The factory methods throw {@link IllegalArgumentException} if a file is invalid, and {@code StartRefusedException}
  * if the bundle contains a development CA outside development mode. The message names the file and suggests a fix.
@@ -46,10 +46,16 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
                 crl.map(file -> RevocationList.load(purpose, file, bundle, now)).orElse(RevocationList.NONE));
     }
 
-    /** @throws IllegalArgumentException if the change would undo revocations, or would install only expired CAs */
-    public void requireCanReplace(TrustMaterial active, Instant now) {
+    /**
+     * Returns a message for each active CRL whose revocations this material would undo.
+     *
+     * @throws IllegalArgumentException if the change would install only expired CAs
+     */
+    public List<String> checkReplacement(TrustMaterial active, Instant now) {
         bundle.requireCanReplace(active.bundle, now);
-        revocations.requireCanReplace(active.revocations, bundle);
+        return active.revocations.crls().stream()
+                .flatMap(crl -> revocations.regressionFrom(crl, bundle).stream())
+                .toList();
     }
 
     /** Checks the number of certificates in a chain. Call this method before parsing any of the certificates. */

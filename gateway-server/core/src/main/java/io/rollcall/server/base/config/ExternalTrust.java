@@ -3,6 +3,7 @@ package io.rollcall.server.base.config;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +23,7 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     static final String RSA_ALGORITHM = "jwks-rsa-algorithm";
     static final String ISSUER = "issuer";
     static final String BINDING = "require-token-binding";
+    public static final String FORCE = "force-replace";
     public static final String DISCOVERY = "discovery-credentials";
 
     /** All keys of {@link #options}. They are stored, so they must not change. */
@@ -65,6 +67,18 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     /** Returns the required {@code iss} claim. It can be empty only if token binding is not required. */
     public Optional<String> issuer() {
         return Optional.ofNullable(options.get(ISSUER));
+    }
+
+    /** Returns a message for each check of the active trust that would end because this trust omits its key. */
+    public List<String> omittedChecks(ExternalTrust active) {
+        List<String> omitted = new ArrayList<>();
+        if (issuer().isEmpty() && active.issuer().isPresent()) {
+            omitted.add("the definition omits issuer, so tokens of any issuer would be accepted; add that key");
+        }
+        if (jwksCa().isEmpty() && active.jwksCa().isPresent() && jwksUrl().equals(active.jwksUrl())) {
+            omitted.add("the definition omits jwks-ca, so every public CA would be trusted for jwks; add that key");
+        }
+        return omitted;
     }
 
     /** Returns whether a token must be bound to its connection's client certificate (RFC 8705 §3.1). */

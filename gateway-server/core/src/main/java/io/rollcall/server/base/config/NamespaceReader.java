@@ -4,6 +4,7 @@ import static io.rollcall.server.base.config.ExternalTrust.BINDING;
 import static io.rollcall.server.base.config.ExternalTrust.BUNDLE;
 import static io.rollcall.server.base.config.ExternalTrust.CRL;
 import static io.rollcall.server.base.config.ExternalTrust.DISCOVERY;
+import static io.rollcall.server.base.config.ExternalTrust.FORCE;
 import static io.rollcall.server.base.config.ExternalTrust.ISSUER;
 import static io.rollcall.server.base.config.ExternalTrust.JWKS;
 import static io.rollcall.server.base.config.ExternalTrust.JWKS_CA;
@@ -161,6 +162,7 @@ final class NamespaceReader {
         if (keys.has(ISSUER) || requireBinding) {
             keys.required(ISSUER).ifPresent(issuer -> options.put(ISSUER, issuer));
         }
+        keys.parsed(FORCE, String::strip).ifPresent(id -> options.put(FORCE, id));
         options.put(DISCOVERY, certificateOnlyDiscovery().orElse(false) ? CERTIFICATE : BOTH);
         keys.rejectUnknownKeys();
         return new NamespaceConfig(new NamespaceName(name), options, paths);

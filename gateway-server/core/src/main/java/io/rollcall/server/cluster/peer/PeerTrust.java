@@ -15,6 +15,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -57,7 +58,11 @@ public final class PeerTrust {
     public void reload(GatewayConfig config) {
         Instant now = clock.instant();
         TrustMaterial loaded = TrustMaterial.ofPeers(config, now);
-        loaded.requireCanReplace(active.material, now);
+        List<String> regressions = loaded.checkReplacement(active.material, now);
+        if (!regressions.isEmpty()) {
+            throw new IllegalArgumentException(
+                    String.join("; ", regressions) + ". If the change is intended, restart the gateway");
+        }
         active = new Loaded(active.generation + 1, loaded);
     }
 

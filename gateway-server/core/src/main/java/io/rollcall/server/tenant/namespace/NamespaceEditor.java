@@ -30,6 +30,7 @@ import io.rollcall.server.tenant.state.StoredTrust;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -286,16 +287,16 @@ public final class NamespaceEditor {
         StoredTrust previous =
                 draft.previous() == null ? null : draft.previous().external();
         if (previous != null) {
-            TrustMaterial active = TrustPolicyLoader.stored(records.load(name, previous), true);
-            material.requireCanReplace(active, clock.instant());
-            // An outdated copy of a definition must not undo revocations. A gateway's own file has no copies.
-            boolean involvesApply = draft.next().source() == Source.API
-                    || Objects.requireNonNull(draft.previous()).source() == Source.API;
-            if (involvesApply && trust.crl().isEmpty()) {
-                active.revocations().requireDispensable(material.bundle());
+            ExternalTrust active = records.load(name, previous);
+            List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
+            regressions.addAll(material.checkReplacement(TrustPolicyLoader.stored(active, true), clock.instant()));
+            // The value names the trust that it replaces, so a key that is left in the file permits no later change.
+            if (!regressions.isEmpty() && !previous.id().equals(trust.options().get(ExternalTrust.FORCE))) {
+                throw new IllegalArgumentException(String.join("; ", regressions) + ". If the change is intended, add '"
+                        + ExternalTrust.FORCE + ": " + previous.id() + "' to the namespace's definition");
             }
         } else if (draft.next().source() == Source.API) {
-            material.requireCanReplace(TrustMaterial.ofManaged(name, List.of()), clock.instant());
+            material.checkReplacement(TrustMaterial.ofManaged(name, List.of()), clock.instant());
         }
     }
 

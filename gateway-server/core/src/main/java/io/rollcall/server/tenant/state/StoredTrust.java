@@ -6,8 +6,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.config.ExternalTrust;
+import io.rollcall.server.store.records.StoredRecords;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +71,15 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
             }
             files.put(key, new Content(parts.get(0), keys));
         });
-        return new StoredTrust(trust.options(), files);
+        Map<String, String> options = new LinkedHashMap<>(trust.options());
+        options.remove(ExternalTrust.FORCE);
+        return new StoredTrust(options, files);
+    }
+
+    /** Returns a name for this version of the trust. The prefix keeps YAML from reading it as a number. */
+    public String id() {
+        String content = StoredRecords.toJson(new StoredTrust(new TreeMap<>(options), new TreeMap<>(files)));
+        return "trust-" + Hashing.sha256().hashUnencodedChars(content).toString().substring(0, 12);
     }
 
     private static String withoutSecrets(String key, String file) {

@@ -33,8 +33,8 @@ class RevocationListTest {
         String revoking = TestCrls.numbered(ca, 2, node);
         Instant now = Instant.now();
 
-        assertThat(loadLarge(empty, ca, now).serials())
-                .isSameAs(loadLarge(empty, ca, now).serials());
+        assertThat(loadLarge(empty, ca, now).crls())
+                .isSameAs(loadLarge(empty, ca, now).crls());
         assertThat(loadLarge(revoking, ca, now).firstRevoked(List.of(node))).contains(node);
         assertThatThrownBy(() -> loadLarge(revoking, ca, now.minusSeconds(3600)))
                 .hasMessageContaining("in the future");

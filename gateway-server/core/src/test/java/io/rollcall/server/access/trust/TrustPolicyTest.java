@@ -253,7 +253,7 @@ class TrustPolicyTest {
     }
 
     @Test
-    void aPartitionedCrl_isApplied() throws Exception {
+    void i3_aPartitionedCrl_isApplied_andOtherCrlsOfItsCaDoNotReplaceIt() throws Exception {
         writeCrls(buildCrl(part -> {
             part.addExtension(
                     Extension.issuingDistributionPoint,
@@ -263,6 +263,18 @@ class TrustPolicyTest {
         }));
         load();
         assertRefused(issuedByFirst, "revoked");
+
+        clock.advance(Duration.ofHours(1));
+        writeCrls(TestCrls.of(first));
+        assertLoadFails("lacks the CRL");
+    }
+
+    @Test
+    void i3_anUnverifiedDeltaCrl_isRejected() throws Exception {
+        writeBundle(second);
+        writeCrls(TestCrls.of(second)
+                + buildCrl(crl -> crl.addExtension(Extension.deltaCRLIndicator, true, new CRLNumber(BigInteger.ONE))));
+        assertLoadFails("is a delta or indirect CRL");
     }
 
     @Test
@@ -282,7 +294,11 @@ class TrustPolicyTest {
         assertRefused(issuedByFirst, "revoked");
 
         writeCrls(TestCrls.numbered(first, 7) + TestCrls.of(second));
-        load(); // A CRL that has the same CRL number as the active CRL is accepted.
+        assertLoadFails("could be accepted again");
+
+        clock.advance(Duration.ofSeconds(1));
+        writeCrls(TestCrls.numbered(first, 7) + TestCrls.of(second));
+        load(); // The date decides between CRLs that have the same number.
         assertTrusted(issuedByFirst);
     }
 

@@ -278,6 +278,14 @@ class PeerEndpointTest {
     }
 
     @Test
+    void i3_anOlderPeerCrl_isRefusedOnReload() throws IOException {
+        Files.writeString(directory.resolve("crl.pem"), TestCrls.numbered(certs.serverIssuer(), 2));
+        PeerTrust running = new PeerTrust(config, Clock.systemUTC());
+        Files.writeString(directory.resolve("crl.pem"), TestCrls.numbered(certs.serverIssuer(), 1));
+        assertThatThrownBy(() -> running.reload(config)).hasMessageContainingAll("is older", "restart the gateway");
+    }
+
+    @Test
     void i2_theChannelToARevokedGateway_isClosed() throws Exception {
         ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV, toThisGateway()));
         assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");

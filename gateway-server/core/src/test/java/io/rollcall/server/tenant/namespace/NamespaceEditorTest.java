@@ -2,7 +2,9 @@ package io.rollcall.server.tenant.namespace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,6 +18,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -53,11 +56,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests gateways that share a store, and that see each other's changes only when they read it. */
@@ -184,6 +191,132 @@ class NamespaceEditorTest {
         section.put("crl", "crl");
         assertThat(gateway.editor.importSection(definition(TestCrls.numbered(ca, 2, node)), false))
                 .hasToString("APPLIED");
+    }
+
+    /** A root with two intermediate CAs of the same name, an unrelated root, and a root that allows no intermediates. */
+    private Map<String, CertificateAuthority> hierarchy() {
+        CertificateAuthority root = root("root", 1);
+        return Map.of(
+                "root", root,
+                "middle", new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock),
+                "rekeyed", new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock),
+                "other", root("other", 1),
+                "flat", root("flat", 0));
+    }
+
+    private CertificateAuthority root(String name, int pathLength) {
+        return CertificateAuthority.selfSigned(DevCerts.authoritySpec(name).asAuthority(pathLength), clock);
+    }
+
+    /** Each CRL is written as CA:NUMBER. A "!" revokes the node, or its CA if the root signs. */
+    private String define(Map<String, CertificateAuthority> cas, String trusted, String crls) {
+        bundle = Stream.of(trusted.split(" "))
+                .map(name -> cas.get(name).credential().certificatePem())
+                .collect(Collectors.joining());
+        if (crls == null) {
+            section.remove("crl");
+            return "";
+        }
+        section.put("crl", "crl");
+        StringBuilder file = new StringBuilder();
+        for (String crl : crls.split(" ", -1)) {
+            String[] parts = crl.split("[:!]", -1);
+            CertificateAuthority signer = cas.get(parts[0]);
+            long number = Long.parseLong(parts[1]);
+            X509Certificate revoked = parts[0].equals("root") ? cas.get("middle").authority() : node;
+            file.append(
+                    crl.endsWith("!") ? TestCrls.numbered(signer, number, revoked) : TestCrls.numbered(signer, number));
+        }
+        return file.toString();
+    }
+
+    private void update(String path, TestNamespaces gateway, String crl) throws IOException {
+        switch (path) {
+            case "apply" -> apply(gateway, crl);
+            case "reload" -> gateway.editor.importSection(definition(crl), false);
+            default -> start().editor.importSection(definition(crl), true);
+        }
+    }
+
+    private void followAdvice(Throwable refusal) {
+        section.put("force-replace", refusal.getMessage().replaceAll(".*'force-replace: (.*?)'.*", "$1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            root         | middle:2!        | root         | middle:1          | is older
+            root         | middle:2!        | root         |                   | lacks the CRL
+            root         | middle:2!        | root         | middle:2          | lacks the CRL
+            root         | middle:2!        | root         | rekeyed:3         | lacks the CRL
+            root         | middle:2! root:1 | root         | root:2            | lacks the CRL
+            root         | middle:2!        | root middle  | middle:1          | is older
+            root         | middle:2!        | middle       |                   | lacks the CRL
+            root rekeyed | middle:2!        | root rekeyed | rekeyed:3         | lacks the CRL
+            root middle  | middle:2!        | root         | middle:1          | is older
+            middle       | middle:2!        | root         |                   | lacks the CRL
+            middle       | middle:2!        | middle       |                   | lacks the CRL
+            root middle  | root:2!          | middle       |                   | lacks the CRL
+            root         | middle:2!        | root         | middle:3          |
+            root         | middle:2!        | root rekeyed | middle:2! rekeyed:1 |
+            root         | middle:2!        | flat         |                   |
+            root other   | root:2!          | other        |                   |
+            """)
+    void i3_anUpdateThatUndoesARevocation_isRefused_unlessItIsForced(
+            String oldCas, String oldCrls, String newCas, String newCrls, String error) throws IOException {
+        Map<String, CertificateAuthority> cas = hierarchy();
+        node = cas.get("middle")
+                .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
+                .certificate();
+        X509Certificate[] chain = {node, cas.get("middle").authority()};
+        ThrowingCallable connect = () -> policies.find(ALPHA).material().validate(chain, clock.instant());
+
+        for (String path : List.of("apply", "reload", "restart")) {
+            store.rows.clear();
+            section.remove("force-replace");
+            TestNamespaces gateway = start();
+            update(path, gateway, define(cas, oldCas, oldCrls));
+            String next = define(cas, newCas, newCrls);
+
+            Throwable refusal = catchThrowable(() -> update(path, gateway, next));
+
+            if (error == null) {
+                assertThat(refusal).as(path).isNull();
+            } else {
+                assertThat(refusal).as(path).hasMessageContaining(error);
+                assertThatThrownBy(connect).hasMessageContaining("revoked");
+                followAdvice(refusal);
+                update(path, gateway, next);
+                assertThatCode(connect).doesNotThrowAnyException();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"apply", "reload", "restart"})
+    void i3_anOmittedIssuer_isRefused_andForcingItPermitsNoLaterChange(String path) throws IOException {
+        TestNamespaces gateway = start();
+        String crl = TestCrls.numbered(ca, 2, node);
+        section.put("require-token-binding", false);
+        update(path, gateway, crl);
+        section.remove("issuer");
+
+        Throwable refusal = catchThrowable(() -> update(path, gateway, crl));
+        assertThat(refusal).hasMessageContaining("omits issuer");
+        followAdvice(refusal);
+        update(path, gateway, crl);
+
+        assertThat(store.rows.get(Kind.NAMESPACE, "alpha")).doesNotContain("\"issuer\"", "force-replace");
+        assertThatThrownBy(() -> update(path, gateway, TestCrls.numbered(ca, 1))).hasMessageContaining("is older");
+    }
+
+    @Test
+    void i3_anOmittedCaOfTheKeySet_isRefused() throws IOException {
+        section.put("jwks", "https://localhost:1/keys").put("jwks-ca", "ca");
+        TestNamespaces gateway = start();
+        update("reload", gateway, TestCrls.of(ca));
+        section.remove("jwks-ca");
+
+        assertThatThrownBy(() -> update("reload", gateway, TestCrls.of(ca))).hasMessageContaining("omits jwks-ca");
     }
 
     @Test
