@@ -38,6 +38,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.RestoreAudit;
@@ -46,9 +47,11 @@ import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdCompactor;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRecordStore;
+import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.SeenRevision;
+import io.rollcall.server.store.records.RecordStore;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -133,7 +136,8 @@ final class EtcdCluster implements Cluster {
         Optional<RestoreRecord> restore =
                 RestoreRecord.find(recordStore).filter(found -> found.registry().equals(store.registryId()));
         if (restore.isPresent() && !seen.registry().equals(store.registryId())) {
-            audit.trail().record(RestoreAudit.event(restore.get(), clock.instant()));
+            List<RawRecord> tokens = new EtcdRegistry(etcd, keys).records(RecordStore.Kind.JOIN_TOKEN);
+            audit.trail().record(RestoreAudit.event(restore.get(), tokens, clock.instant()));
         }
 
         // This gateway's membership and ownership

@@ -16,6 +16,12 @@ public record RawRecord(String kind, String key, String json) {
         return hasKind(RecordStore.Kind.NAMESPACE) && json.contains("\"issued\":{");
     }
 
+    /** Returns whether this is a join token that the latest restore, or an earlier one, has revoked. */
+    public boolean isRevokedByRestore() {
+        return hasKind(RecordStore.Kind.JOIN_TOKEN)
+                && json.contains("\"reason\":\"" + RestoreRecord.REVOCATION_REASON + "\"");
+    }
+
     /** Turns an imported namespace into an ordinary one, because no file defines a gateway cluster's namespaces. */
     public RawRecord forGatewayCluster() {
         return hasKind(RecordStore.Kind.NAMESPACE)

@@ -3,21 +3,32 @@ package io.rollcall.server.store;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.StoredRecords;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The restore that created a store. The names of the components are stored, so they must not change.
+ * The latest restore of a backup, or adoption of an etcd snapshot. The names of the components are stored, so they must
+ * not change.
  *
  * @param registry the new registry id
  * @param user the operating system user who ran the restore
- * @param backupTime the time at which the backup was made
- * @param backupSha256 the SHA-256 hash of the backup file, in hex
+ * @param backupTime the time at which the backup was made, or the epoch for a snapshot
+ * @param backupSha256 the SHA-256 hash of the backup file in hex, or empty for a snapshot
  */
 public record RestoreRecord(String registry, Instant time, String user, Instant backupTime, String backupSha256) {
+    /** Marks the join tokens that a restore has revoked. The text is stored, so it must not change. */
+    public static final String REVOCATION_REASON = "revoked automatically by a restore";
+
     private static final String KEY = "latest";
 
-    /** Returns empty if the store was not created by a restore. */
+    /** Returns a restore by the current user, with a new registry id. */
+    public static RestoreRecord of(SecureRandom random, Instant now, Instant backupTime, String backupSha256) {
+        String user = System.getProperty("user.name", "");
+        return new RestoreRecord(RegistryIds.newId(random), now, user, backupTime, backupSha256);
+    }
+
+    /** Returns empty if the store has never been restored. */
     public static Optional<RestoreRecord> find(RecordStore store) throws IOException {
         String json = store.get(RecordStore.Kind.RESTORE, KEY);
         return json == null

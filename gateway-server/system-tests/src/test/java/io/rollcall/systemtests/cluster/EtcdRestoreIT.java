@@ -13,6 +13,7 @@ import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.StoreInternals;
+import io.rollcall.server.tenant.state.EnrollmentRestore;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.EtcdSnapshot;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,7 +69,7 @@ class EtcdRestoreIT {
 
     private void adopt() throws IOException {
         try (EtcdClient client = StoreInternals.client(etcd)) {
-            new EtcdRegistry(client, new EtcdKeys("/rollcall/")).adopt(new SecureRandom());
+            new EtcdRegistry(client, new EtcdKeys("/rollcall/")).adopt(new SecureRandom(), Instant.now(), new EnrollmentRestore(null, false));
         }
     }
 

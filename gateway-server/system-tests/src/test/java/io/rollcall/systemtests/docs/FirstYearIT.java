@@ -164,7 +164,7 @@ class FirstYearIT extends HostGuideFixture {
         set("etcd-endpoints", etcd.endpoints());
         set("advertise-host", address(1));
         set("peer-port", 0);
-        shell.run("rollcall-gateway restore ~/sqlite.zip");
+        shell.run("rollcall-gateway restore --keep-join-tokens ~/sqlite.zip");
         serve();
         copyConfigurationTo(2);
         serve();

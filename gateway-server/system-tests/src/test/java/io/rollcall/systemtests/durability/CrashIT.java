@@ -11,6 +11,7 @@ import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.app.CrashingGateway;
 import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.server.store.backup.Backups;
+import io.rollcall.server.tenant.state.EnrollmentRestore;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -115,7 +116,7 @@ class CrashIT {
         try (Backups backups = Backups.of(dir.resolve("data"), Clock.systemUTC(), new SecureRandom())) {
             backups.backUp(backup);
             Files.move(dir.resolve("data"), dir.resolve("old-data"));
-            backups.restore(backup);
+            backups.restore(backup, new EnrollmentRestore(null, false));
         }
         surviveCrashes(2);
     }

@@ -11,6 +11,7 @@ import io.rollcall.client.SessionListener;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.backup.Backups;
+import io.rollcall.server.tenant.state.EnrollmentRestore;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.NodeIdRange;
@@ -238,7 +239,7 @@ class EphemeralIT {
         stop();
         Files.move(dir.resolve("data"), dir.resolve("old-data"));
         try (Backups backups = Backups.of(dir.resolve("data"), clock, new SecureRandom())) {
-            backups.restore(Path.of(backup));
+            backups.restore(Path.of(backup), new EnrollmentRestore(null, true));
         }
         start();
         pass(50);

@@ -8,6 +8,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -74,7 +75,7 @@ class MasterKeyIT {
             assertThat(new EnrollmentClient(namespace).enroll(gateway, token).error())
                     .isEqualTo("join_token_used");
             assertThat(backups(gateway.dataDir()).backUp(backup))
-                    .contains("1 managed namespace, 1 enrolled key, 1 join token", "does not contain the master key");
+                    .contains("0 certificate blocks, 1 enrolled key, 1 join token", "does not contain the master key");
             admin.revoke(namespace, IdentityName.node(1));
             gateway.shutDown();
 
@@ -88,9 +89,10 @@ class MasterKeyIT {
                             "\\\"d\\\":");
         }
         Files.move(dir.resolve("a/data"), dir.resolve("a/old-data"));
-        assertThat(backups(dir.resolve("a/data")).restore(backup)).contains("need the master key");
 
         original.options("--master-key-file=" + EnrollingGateway.masterKey(dir.resolve("other.key")));
+        assertThat(BackupCommands.run(0, original, "restore", "--ignore-master-key", backup.toString()))
+                .contains("need the master key");
         try (EnrollingGateway admin = EnrollingGateway.start(original)) {
             InProcessGateway gateway = admin.gateway();
             gateway.awaitLogged("the master key does not decrypt the CAs of these managed namespaces: " + namespace);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.server.store.backup.Backups;
+import io.rollcall.server.tenant.state.EnrollmentRestore;
 import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.api.AdsClient;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -207,7 +208,7 @@ class NamespaceDeletionIT {
                 assertThat(old.send("GET /namespaces/shop", "").status()).isEqualTo(404);
             }
             Files.move(dir.resolve("data"), dir.resolve("old-data" + round));
-            backups.restore(dir.resolve("during"));
+            backups.restore(dir.resolve("during"), new EnrollmentRestore(null, false));
         }
     }
 

@@ -129,8 +129,8 @@ final class EventDescriber {
             case GATEWAY_STARTED -> "the gateway started, version " + text("version");
             case GATEWAY_STOPPED -> "the gateway stopped";
             case RESTORED ->
-                "a backup from " + text("backup_time") + " was restored at " + text("restored_at")
-                        + " by the system user " + text("user");
+                (fields.containsKey("backup_time") ? "a backup from " + text("backup_time") : "an etcd snapshot")
+                        + " was restored at " + text("restored_at") + " by the system user " + text("user");
             case NAMESPACE_OPENED ->
                 (isInCluster
                                 ? "this gateway became the owner of the namespace"

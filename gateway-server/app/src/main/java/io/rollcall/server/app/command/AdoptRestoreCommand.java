@@ -5,8 +5,10 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
+import io.rollcall.server.tenant.state.EnrollmentRestore;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,6 +34,9 @@ final class AdoptRestoreCommand extends Subcommand {
     @Mixin
     private ConfigOptions options = new ConfigOptions();
 
+    @Mixin
+    private RestoreOptions restore = new RestoreOptions();
+
     @Override
     void run() throws IOException {
         GatewayConfig config = options.read();
@@ -39,9 +44,12 @@ final class AdoptRestoreCommand extends Subcommand {
             throw usageError("store is " + config.get(Setting.STORE) + " (expected: etcd)");
         }
         try (EtcdClient etcd = EtcdRegistry.connect(config)) {
-            String id = new EtcdRegistry(etcd, new EtcdKeys(config.get(Setting.ETCD_PREFIX))).adopt(new SecureRandom());
+            EnrollmentRestore filter = restore.filter(config);
+            String id = new EtcdRegistry(etcd, new EtcdKeys(config.get(Setting.ETCD_PREFIX)))
+                    .adopt(new SecureRandom(), Instant.now(), filter);
             out().println("Adopted the restored etcd data as the registry. The new registry id is " + id
                     + "; restart all gateways");
+            filter.report().forEach(out()::println);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.server.app.command;
 
 import io.rollcall.server.store.backup.Backups;
+import io.rollcall.server.tenant.state.EnrollmentRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -13,7 +14,8 @@ import picocli.CommandLine.Parameters;
             "Restores a backup into an empty store.",
             "",
             "Stop all gateways first, and select a new data directory (SQLite) or a new etcd prefix, regardless of"
-                    + " where the backup was made. With SQLite, --data-dir is enough instead of --config. If the"
+                    + " where the backup was made. With SQLite, --data-dir is enough instead of --config, but the"
+                    + " master key is then not checked. If the"
                     + " restore is interrupted, gateways refuse the store until you repeat it.",
             "",
             "Everything after the backup's time is undone, including revocations. To find those changes, run"
@@ -32,6 +34,9 @@ final class RestoreCommand extends Subcommand {
     @Mixin
     private ConfigOptions config = new ConfigOptions();
 
+    @Mixin
+    private RestoreOptions restore = new RestoreOptions();
+
     @Parameters(paramLabel = "FILE", description = "The backup to restore, or - for standard input.")
     private Path file = Path.of("");
 
@@ -46,7 +51,12 @@ final class RestoreCommand extends Subcommand {
             throw usageError("specify the store with --config FILE, or with --data-dir DIR for SQLite");
         }
         try (Backups backups = BackupCommand.open(config)) {
-            out().println(isStreamed ? backups.restore(System.in) : backups.restore(file.toAbsolutePath()));
+            // Unlike config.read(), this does not print the name of the default file a second time.
+            EnrollmentRestore filter = restore.filter(config.isDataDirOnly() ? null : config.source().read());
+            String summary =
+                    isStreamed ? backups.restore(System.in, filter) : backups.restore(file.toAbsolutePath(), filter);
+            out().println(summary);
+            filter.report().forEach(out()::println);
         }
     }
 

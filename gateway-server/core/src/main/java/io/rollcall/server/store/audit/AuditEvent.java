@@ -49,7 +49,7 @@ public final class AuditEvent {
     public enum Kind {
         GATEWAY_STARTED,
         GATEWAY_STOPPED,
-        /** A backup was restored. */
+        /** A backup was restored, or an etcd snapshot was adopted. */
         RESTORED,
         /** The gateway started to serve a namespace. The event records the namespace's revision at that time. */
         NAMESPACE_OPENED,

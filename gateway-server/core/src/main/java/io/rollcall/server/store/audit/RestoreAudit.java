@@ -1,28 +1,31 @@
 package io.rollcall.server.store.audit;
 
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.sqlite.Database;
 import java.time.Instant;
 import java.util.List;
 
-/** Records that a backup was restored. */
+/** Records that a backup was restored, or that an etcd snapshot was adopted. */
 public final class RestoreAudit {
     private RestoreAudit() {}
 
     /** Returns the event. A restore replaces the accounts, so it belongs to their chain, which no client can flood. */
-    public static AuditEvent event(RestoreRecord restore, Instant now) {
+    public static AuditEvent event(RestoreRecord restore, List<RawRecord> records, Instant now) {
+        long revoked = records.stream().filter(RawRecord::isRevokedByRestore).count();
         return AuditEvent.of(now, Kind.RESTORED)
                 .inAccounts()
                 .with("restored_at", AuditEvent.format(restore.time()))
                 .with("user", restore.user())
                 .with("registry", restore.registry())
-                .with("backup_time", AuditEvent.format(restore.backupTime()))
+                .with("revoked_join_tokens", revoked)
+                .with("backup_time", restore.backupSha256().isEmpty() ? "" : AuditEvent.format(restore.backupTime()))
                 .with("backup_sha256", restore.backupSha256());
     }
 
     /** Returns the statements that append the event to the log in a restored database. */
-    public static Database.Work append(RestoreRecord restore) {
-        return connection -> new AuditTables(connection).append(List.of(event(restore, restore.time())));
+    public static Database.Work append(RestoreRecord restore, List<RawRecord> records) {
+        return connection -> new AuditTables(connection).append(List.of(event(restore, records, restore.time())));
     }
 }

@@ -6,6 +6,7 @@ import io.rollcall.server.store.records.RecordStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The content of a backup.
@@ -16,11 +17,13 @@ record BackupContent(Instant time, StoreContent store) {
     /** Returns a list for the operator, such as "2 namespaces, 40 nodes, 1 account". */
     String summary() {
         List<String> parts = new ArrayList<>();
-        parts.add(count(
-                store.namespaces().values().stream()
-                        .filter(namespace -> !namespace.state().isEmpty())
-                        .count(),
-                "namespace"));
+        Stream<String> defined = store.records().stream()
+                .filter(record -> record.hasKind(RecordStore.Kind.NAMESPACE))
+                .map(RawRecord::key);
+        Stream<String> used = store.namespaces().entrySet().stream()
+                .filter(namespace -> !namespace.getValue().state().isEmpty())
+                .map(namespace -> namespace.getKey().value());
+        parts.add(count(Stream.concat(defined, used).distinct().count(), "namespace"));
         parts.add(count(
                 store.namespaces().values().stream()
                         .mapToLong(namespace -> namespace.state().nodes().size())
@@ -32,8 +35,6 @@ record BackupContent(Instant time, StoreContent store) {
         parts.add(count(records, RecordStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
 
         if (hasManagedNamespaces()) {
-            parts.add(
-                    count(records.stream().filter(RawRecord::isManagedNamespace).count(), "managed namespace"));
             parts.add(count(records, RecordStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
             parts.add(count(records, RecordStore.Kind.JOIN_TOKEN, "join token"));
         }

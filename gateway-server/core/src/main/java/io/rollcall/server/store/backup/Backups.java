@@ -7,7 +7,7 @@ import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RawRecord;
-import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.RestoreFilter;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.audit.AuditSource;
@@ -108,27 +108,23 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     /**
      * Verifies a backup, and then restores it into an empty store, under a new registry id.
      *
+     * @param filter is applied before anything is written
      * @throws io.rollcall.server.store.UnfinishedException if the restore has begun, and must be repeated
      * @throws IOException if nothing was restored; the message explains what to do
      */
-    public String restore(Path file) throws IOException {
-        return restore(BackupArchive.read(file));
+    public String restore(Path file, RestoreFilter filter) throws IOException {
+        return restore(BackupArchive.read(file), filter);
     }
 
-    /** Like {@link #restore(Path)}, but reads the backup from standard input. */
-    public String restore(InputStream standardInput) throws IOException {
-        return restore(BackupArchive.read(standardInput, "standard input"));
+    /** Like {@link #restore(Path, RestoreFilter)}, but reads the backup from standard input. */
+    public String restore(InputStream standardInput, RestoreFilter filter) throws IOException {
+        return restore(BackupArchive.read(standardInput, "standard input"), filter);
     }
 
-    private String restore(BackupArchive.Verified verified) throws IOException {
+    private String restore(BackupArchive.Verified verified, RestoreFilter filter) throws IOException {
         BackupContent backup = verified.content();
-        RestoreRecord record = new RestoreRecord(
-                RegistryIds.newId(random),
-                clock.instant(),
-                System.getProperty("user.name", ""),
-                backup.time(),
-                verified.sha256());
-        List<RawRecord> records = new ArrayList<>(backup.store().records());
+        RestoreRecord record = RestoreRecord.of(random, clock.instant(), backup.time(), verified.sha256());
+        List<RawRecord> records = new ArrayList<>(filter.apply(backup.store().records(), record));
         records.add(record.toRaw());
         DataDirectory lock = DataDirectory.lockForCommand(dataDir);
         try (lock) {
@@ -139,16 +135,13 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     }
 
     private String describeRestore(BackupContent backup, String registryId) {
-        String report = """
+        return """
                 Restored the backup of %1$s into %2$s: %3$s
-                Everything after %1$s is undone, including revocations, CRLs, certificate blocks, uses of join tokens,
+                Everything after %1$s is undone, including revocations, CRLs, certificate blocks, enrollments,
                 password changes and deletions. To find what you must repeat, read the audit log of each old gateway:
                   rollcall-gateway audit export OLD_DATA_DIR --since %1$s
                 If that directory has moved from SQLite to etcd, specify OLD_DATA_DIR/registry.db instead.
                 The new registry id is %4$s. Start gateways on this store after all old gateways have stopped.""".formatted(backup.time(), store.name(), backup.summary(), registryId);
-        return backup.hasManagedNamespaces()
-                ? report + "\nThe gateways need the master key that was in use when the backup was made."
-                : report;
     }
 
     @Override

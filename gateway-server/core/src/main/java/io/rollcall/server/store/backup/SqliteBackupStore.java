@@ -31,7 +31,7 @@ record SqliteBackupStore(Path dataDir) implements BackupStore {
 
     @Override
     public void restore(StoreContent content, RestoreRecord record) throws IOException {
-        StoreCopy.restore(content, dataDir, record.registry(), RestoreAudit.append(record));
+        StoreCopy.restore(content, dataDir, record.registry(), RestoreAudit.append(record, content.records()));
     }
 
     @Override

@@ -177,7 +177,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     }
 
     /** Returns a text that is not JSON for a namespace's damaged record, so that it can be quarantined and deleted. */
-    private static String decode(Kind kind, String key, KeyValue value) throws IOException {
+    static String decode(Kind kind, String key, KeyValue value) throws IOException {
         try {
             return ChecksummedValue.read(ROW, kind.name() + "/" + key, 0, value.getValue());
         } catch (IOException e) {

@@ -1,14 +1,25 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.RawRecord;
+import io.rollcall.server.store.RestoreFilter;
+import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
+import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 
 /** Operations on a whole registry in etcd, for the commands that run outside a gateway. Not thread-safe. */
 public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
@@ -50,25 +61,62 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
      * Gives the registry a new id after etcd was restored from a snapshot. A restored etcd reuses revision numbers, and
      * gateways and watchers must not confuse the reused numbers with revisions from before the restore.
      *
+     * <p>The changed join tokens may not fit into one transaction. The registry is therefore marked as rolled back until
+     * the last one, so that even a gateway that cannot detect the restore refuses an unfinished adoption (D3).
+     *
+     * @param filter checks the namespaces before anything is written, and then changes the join tokens
      * @return the new id
+     * @throws UnfinishedException if the adoption has begun, and must be repeated
      */
-    public String adopt(SecureRandom random) throws IOException {
+    public String adopt(SecureRandom random, Instant now, RestoreFilter filter) throws IOException {
+        KeyValue meta = etcd.get(keys.meta());
         requireRegistry();
-        String id = RegistryIds.newId(random);
-        TxnResponse response;
+        RestoreRecord restore = RestoreRecord.of(random, now, Instant.EPOCH, "");
+        filter.apply(records(Kind.NAMESPACE), restore);
         try {
-            response = etcd.txn(TxnRequest.newBuilder()
-                    .addCompare(Requests.exists(keys.meta()))
-                    .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(id), 0))
-                    .addSuccess(Requests.delete(keys.rollbackMarker()))
-                    .build());
-        } catch (EtcdException e) {
+            // Rewriting the id stops the gateways that are still running, and any earlier adoption.
+            RequestOp mark = Requests.put(keys.rollbackMarker(), meta.getValue(), 0);
+            long marked = commit(meta.getModRevision(), List.of(mark, Requests.put(keys.meta(), meta.getValue(), 0)));
+
+            List<RawRecord> tokens = records(Kind.JOIN_TOKEN);
+            List<RequestOp> puts = new ArrayList<>();
+            for (RawRecord changed : Sets.difference(Set.copyOf(filter.apply(tokens, restore)), Set.copyOf(tokens))) {
+                puts.add(EtcdRecordStore.put(keys, changed));
+            }
+            puts.add(EtcdRecordStore.put(keys, restore.toRaw()));
+            for (List<RequestOp> batch : Lists.partition(puts, EtcdRestore.MAX_BATCH_OPERATIONS)) {
+                commit(marked, batch);
+            }
+
+            RequestOp newId = Requests.put(keys.meta(), ByteString.copyFromUtf8(restore.registry()), 0);
+            commit(marked, List.of(newId, Requests.delete(keys.rollbackMarker())));
+        } catch (IOException e) {
             throw new UnfinishedException(
                     "adoption", e, "Run 'rollcall-gateway adopt-restore' again before you start a gateway");
         }
+        return restore.registry();
+    }
+
+    /** Requires that the registry id was last written at the given revision, and returns the transaction's revision. */
+    private long commit(long idRevision, List<RequestOp> operations) throws IOException {
+        TxnResponse response = etcd.txn(TxnRequest.newBuilder()
+                .addCompare(Requests.hasModRevision(keys.meta(), idRevision))
+                .addAllSuccess(operations)
+                .build());
         if (!response.getSucceeded()) {
-            throw noRegistry();
+            throw new IOException("a gateway or another restore wrote to " + keys.prefix());
         }
-        return id;
+        return response.getHeader().getRevision();
+    }
+
+    /** Reads the records of one kind. A namespace's damaged record has a value that is not JSON. */
+    public List<RawRecord> records(Kind kind) throws IOException {
+        ByteString prefix = keys.records(kind.name());
+        List<RawRecord> records = new ArrayList<>();
+        Snapshot.forEach(etcd, prefix, 0, value -> {
+            String key = value.getKey().substring(prefix.size()).toStringUtf8();
+            records.add(new RawRecord(kind.name(), key, EtcdRecordStore.decode(kind, key, value)));
+        });
+        return records;
     }
 }

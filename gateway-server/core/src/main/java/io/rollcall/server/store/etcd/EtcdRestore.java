@@ -27,7 +27,7 @@ import java.util.Set;
  */
 public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
     /** By default, etcd allows 128 operations and 1.5 MiB in one transaction. */
-    private static final int MAX_BATCH_OPERATIONS = 100;
+    static final int MAX_BATCH_OPERATIONS = 100;
 
     private static final int MAX_BATCH_BYTES = 512 << 10;
 

@@ -69,7 +69,8 @@ public final class StoreCopy {
         if (Files.exists(file.path(), LinkOption.NOFOLLOW_LINKS)
                 || file.hasWal()
                 || AuditDatabase.wasStartedIn(dataDir)) {
-            throw new IOException(dataDir + " already has data; restore into a new data-dir");
+            throw new IOException(dataDir + " already has data; move its files to another directory, and keep"
+                    + " them for their audit log, or restore into a new data-dir");
         }
         try {
             new DatabaseCreation(file).restore(connection -> {

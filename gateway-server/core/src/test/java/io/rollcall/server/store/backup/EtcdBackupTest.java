@@ -57,7 +57,7 @@ class EtcdBackupTest {
     }
 
     private String restore(Etcd client, BackupContent backup) throws IOException {
-        return backups(client).restore(new ByteArrayInputStream(SampleData.archive(backup)));
+        return backups(client).restore(new ByteArrayInputStream(SampleData.archive(backup)), (records, restore) -> records);
     }
 
     private Backups backups(Etcd client) {

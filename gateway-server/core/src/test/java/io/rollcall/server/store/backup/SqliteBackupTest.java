@@ -53,7 +53,7 @@ class SqliteBackupTest {
     }
 
     private void restore(Path data, BackupContent backup) throws IOException {
-        backups(data).restore(new ByteArrayInputStream(SampleData.archive(backup)));
+        backups(data).restore(new ByteArrayInputStream(SampleData.archive(backup)), (records, restore) -> records);
     }
 
     /** Opens the directory in the same order as a gateway. */
@@ -111,7 +111,7 @@ class SqliteBackupTest {
         }
         for (String name : List.of("registry.db", "registry.db-wal", "audit.head", "audit.db")) {
             Path file = Files.writeString(dir.resolve(name), "old data");
-            assertThatThrownBy(() -> restore(dir, NEW)).hasMessageContainingAll("already has data", "new data-dir");
+            assertThatThrownBy(() -> restore(dir, NEW)).hasMessageContainingAll("already has data", "move its files", "new data-dir");
             assertThat(files(dir, "")).containsOnly(name, "gateway.lock");
             assertThat(file).hasContent("old data");
             Files.delete(file);

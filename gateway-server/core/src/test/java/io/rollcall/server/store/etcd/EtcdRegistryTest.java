@@ -10,9 +10,17 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.RawRecord;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.UnfinishedException;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.testing.ScriptedNamespace;
+import io.rollcall.server.tenant.state.EnrollmentRestore;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -21,17 +29,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on a real etcd that a gateway never starts on an incomplete registry, such as an unfinished restore (D3). */
 class EtcdRegistryTest {
@@ -113,7 +124,7 @@ class EtcdRegistryTest {
         var before = etcd.range(Requests.all(keys.all()).build()).getKvsList();
 
         for (Executable use : List.<Executable>of(
-                () -> startGateway(etcd), registry::read, () -> registry.adopt(random), () -> restore(Map.of()))) {
+                () -> startGateway(etcd), registry::read, () -> registry.adopt(random, Instant.now(), (records, restore) -> records), () -> restore(Map.of()))) {
             assertThatThrownBy(use::execute).hasMessageContainingAll("unreleased build", "new etcd-prefix");
         }
         assertThat(etcd.range(Requests.all(keys.all()).build()).getKvsList()).isEqualTo(before);
@@ -129,7 +140,7 @@ class EtcdRegistryTest {
     void d3_anUnfinishedRestore_isNeitherBackedUpNorAdopted() throws IOException {
         beginRestore();
         assertThatThrownBy(registry::read).hasMessageContaining("has not finished");
-        assertThatThrownBy(() -> registry.adopt(random)).hasMessageContaining("has not finished");
+        assertThatThrownBy(() -> registry.adopt(random, Instant.now(), (records, restore) -> records)).hasMessageContaining("has not finished");
     }
 
     @Test
@@ -165,6 +176,39 @@ class EtcdRegistryTest {
         assertThat(startGateway(etcd)).isEmpty();
     }
 
+    /** The first transaction writes the marker, two revoke the tokens, and the fourth writes the new id. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void e2_anInterruptedAdoption_keepsNewGatewaysOut_andItsRepetitionListsAllTokens(int failing) throws Exception {
+        Instant now = Instant.now();
+        Ref alpha = new Ref("alpha", "id");
+        List<RawRecord> tokens = IntStream.range(0, 130)
+                .mapToObj(id ->
+                        new JoinTokenRecord(alpha, "t" + id, "", JoinTokenOptions.DEFAULT, "ana", now, 0, null, null))
+                .map(token -> new RawRecord("JOIN_TOKEN", alpha.key(token.id()), StoredRecords.toJson(token)))
+                .toList();
+        new EtcdRestore(etcd, keys).run(new StoreContent(Map.of(), tokens), "0123");
+        put(keys.key("c/JOIN_TOKEN/beta/id/damaged"), "junk");
+        Etcd client = beforeTxn(failing, () -> {
+            throw new EtcdException("the connection was lost", false, new IOException());
+        });
+
+        assertThatThrownBy(() -> new EtcdRegistry(client, keys).adopt(random, now, new EnrollmentRestore(null, false)))
+                .isInstanceOf(UnfinishedException.class);
+        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContaining("adopt-restore");
+
+        EnrollmentRestore repetition = new EnrollmentRestore(null, false);
+        registry.adopt(random, now, repetition);
+        assertThat(repetition.report())
+                .anyMatch(line -> line.contains("beta/id/damaged is damaged"))
+                .filteredOn(line -> line.startsWith("  alpha"))
+                .hasSameSizeAs(tokens);
+        assertThat(registry.records(Kind.JOIN_TOKEN))
+                .filteredOn(RawRecord::isRevokedByRestore)
+                .hasSameSizeAs(tokens);
+        assertThat(startGateway(etcd)).isEmpty();
+    }
+
     @Test
     void d3_keysWithoutARegistryId_areRefused_andKept() throws Exception {
         restore(backup("alpha", 2));
@@ -174,7 +218,7 @@ class EtcdRegistryTest {
         assertThatThrownBy(() -> restore(Map.of())).hasMessageContaining("already has data");
 
         SharedEtcd.get().ctl("put", keys.meta().toStringUtf8(), "0");
-        registry.adopt(random);
+        registry.adopt(random, Instant.now(), (records, restore) -> records);
         assertThat(startGateway(etcd)).containsOnlyKeys(new NamespaceName("alpha"));
     }
 

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -122,7 +123,7 @@ class RollbackDetectorTest {
     }
 
     private void adopt() throws IOException {
-        new EtcdRegistry(etcd, new EtcdKeys(keys.prefix())).adopt(random);
+        new EtcdRegistry(etcd, new EtcdKeys(keys.prefix())).adopt(random, Instant.now(), (records, restore) -> records);
     }
 
     @Test
