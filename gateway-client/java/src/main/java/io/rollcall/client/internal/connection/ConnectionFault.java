@@ -64,13 +64,9 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
         if (String.valueOf(status.getDescription()).startsWith("Failed ALPN negotiation")) {
             return permanent(gateway + " does not serve gRPC on this port; use the node port (8090 by default)");
         }
-        for (Throwable cause : causes(status.getCause())) {
-            Optional<ConnectionFault> fault = of(cause, gateway + target.route().via(), files);
-            if (fault.isPresent()) {
-                return fault;
-            }
-        }
-        return Optional.empty();
+        return causes(status.getCause()).stream()
+                .flatMap(cause -> of(cause, gateway + target.route().via(), files).stream())
+                .findFirst();
     }
 
     /** Returns whether a server accepted the TCP connection, which then ended without an error that names a cause. */

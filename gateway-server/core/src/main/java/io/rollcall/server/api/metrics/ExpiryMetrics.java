@@ -84,11 +84,8 @@ final class ExpiryMetrics {
         List<Row<?>> earliest = new ArrayList<>();
         List<Row<?>> overdue = new ArrayList<>();
         for (NodeExpiry expiry : nodes.expiries()) {
-            Tags tags = Tags.of(
-                    "namespace",
-                    expiry.namespace().value(),
-                    "credential",
-                    expiry.type().label());
+            Tags tags = Tags.of("namespace", expiry.namespace().value())
+                    .and("credential", expiry.type().label());
             expiry.earliest().ifPresent(time -> earliest.add(row(tags, time)));
             overdue.add(Row.of(tags, expiry.overdue().size()));
         }

@@ -128,7 +128,7 @@ public final class GatewayMetrics implements AutoCloseable {
                 namespace -> access.policies().usableKeyCount(namespace.name()));
         addNamespaceGauge(
                 "rollcall.token.keys.ignored",
-                "Number of ignored keys in the namespace's key set. The log and the audit log give the" + " reasons.",
+                "Number of ignored keys in the namespace's key set. The log and the audit log give the reasons.",
                 namespace -> access.policies().ignoredKeyCount(namespace.name()));
         addStateGauge(
                 "rollcall.revision",

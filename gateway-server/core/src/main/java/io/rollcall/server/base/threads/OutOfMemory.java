@@ -123,10 +123,7 @@ public final class OutOfMemory {
         if (isOffHeap(error)) {
             return true;
         }
-        OutOfMemory handler = armed;
-        if (handler != null) {
-            handler.exit();
-        }
+        exitIfOutOfMemory(error);
         return false;
     }
 
