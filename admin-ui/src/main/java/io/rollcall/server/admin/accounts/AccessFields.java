@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.accounts;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.javalin.http.Context;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.viewer.Role;
@@ -63,15 +65,10 @@ public record AccessFields(String role, String scope, String namespaces) {
                 .filter(name -> !name.isEmpty())
                 .toList();
         if (scope.equals(ALL)) {
-            if (!names.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "To grant access to all namespaces, leave the namespace list empty.");
-            }
+            checkArgument(names.isEmpty(), "To grant access to all namespaces, leave the namespace list empty.");
             return RoleBindings.everywhere(chosen);
         }
-        if (names.isEmpty()) {
-            throw new IllegalArgumentException("Enter at least one namespace, or choose all namespaces.");
-        }
+        checkArgument(!names.isEmpty(), "Enter at least one namespace, or choose all namespaces.");
         return RoleBindings.in(names, chosen);
     }
 }

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.accounts;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -36,9 +38,7 @@ public record AccountOperations(Accounts accounts, AuditedActions actions) {
                     "A user name must have 1 to 64 characters (letters, digits and . _ @ + -)"
                             + " and start with a letter or digit.");
         }
-        if (accounts.find(name).isPresent()) {
-            throw new IllegalArgumentException("An account named " + name + " already exists.");
-        }
+        checkArgument(accounts.find(name).isEmpty(), "An account named %s already exists.", name);
         UserAction action = AccountChange.ADD_ACCOUNT.action(name + ": " + access.describe());
         return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, conditions(ctx))));
     }

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.accounts;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.AccountChange;
@@ -30,12 +32,10 @@ public record TokenOperations(ApiTokens tokens, AuditedActions actions) {
             throw new IllegalArgumentException("A token name must have 1 to 64 characters (letters, digits and . _ -)"
                     + " and start with a letter or digit.");
         }
-        if (tokens.isTaken(name)) {
-            throw new IllegalArgumentException("A token named " + name + " already exists.");
-        }
-        if (lifetime.compareTo(MIN_LIFETIME) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
-            throw new IllegalArgumentException("The token lifetime must be 1d to 366d.");
-        }
+        checkArgument(!tokens.isTaken(name), "A token named %s already exists.", name);
+        checkArgument(
+                lifetime.compareTo(MIN_LIFETIME) >= 0 && lifetime.compareTo(MAX_LIFETIME) <= 0,
+                "The token lifetime must be 1d to 366d.");
         UserAction action = AccountChange.CREATE_API_TOKEN.action(
                 name + ": " + access.describe() + " for " + Durations.format(lifetime));
         return new IssuedSecret(

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.view;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
@@ -30,9 +32,7 @@ public record NodeCells(int nodesPerCell, List<Cell> cells) {
 
     /** @param nodes one cell for each node, in id order */
     public static NodeCells of(Stream<Cell> nodes, int nodesPerCell) {
-        if (nodesPerCell < 1) {
-            throw new IllegalArgumentException("nodes per cell: " + nodesPerCell + " (expected: 1 or more)");
-        }
+        checkArgument(nodesPerCell >= 1, "nodes per cell: %s (expected: 1 or more)", nodesPerCell);
         List<Cell> cells = Streams.stream(Iterators.partition(nodes.iterator(), nodesPerCell))
                 .map(adjacent -> adjacent.stream().reduce(Cell::merge).orElseThrow())
                 .toList();

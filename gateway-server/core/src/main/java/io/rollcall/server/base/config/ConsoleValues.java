@@ -1,5 +1,7 @@
 package io.rollcall.server.base.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -24,9 +26,7 @@ final class ConsoleValues {
             URI url = new URI(text.toLowerCase(Locale.ROOT));
             URI origin = new URI("https", null, url.getHost(), url.getPort(), null, null, null);
             boolean isOrigin = url.equals(origin) || url.equals(origin.resolve("/"));
-            if (!isOrigin || url.getPort() == 0 || url.getPort() > MAX_PORT) {
-                throw new IllegalArgumentException(expected);
-            }
+            checkArgument(isOrigin && url.getPort() != 0 && url.getPort() <= MAX_PORT, expected);
             return url.getPort() == HTTPS_PORT ? new URI("https://" + url.getHost()) : origin;
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(expected, e);
@@ -38,16 +38,14 @@ final class ConsoleValues {
                 .splitAsStream(text)
                 .filter(scope -> !scope.isEmpty())
                 .toList();
-        if (!scopes.stream().allMatch(SCOPE.asMatchPredicate())) {
-            throw new IllegalArgumentException("expected scopes that are separated by commas, such as profile, groups");
-        }
+        checkArgument(
+                scopes.stream().allMatch(SCOPE.asMatchPredicate()),
+                "expected scopes that are separated by commas, such as profile, groups");
         return scopes;
     }
 
     static String sha256(String text) {
-        if (!text.matches("\\p{XDigit}{64}")) {
-            throw new IllegalArgumentException("expected: a SHA-256 hash of 64 hexadecimal digits");
-        }
+        checkArgument(text.matches("\\p{XDigit}{64}"), "expected: a SHA-256 hash of 64 hexadecimal digits");
         return text.toLowerCase(Locale.ROOT);
     }
 }

@@ -1,5 +1,7 @@
 package io.rollcall.server.base.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import java.util.Locale;
@@ -19,10 +21,9 @@ public record EtcdEndpoint(String scheme, HostPort address) {
     /** @throws IllegalArgumentException if the text is invalid */
     static EtcdEndpoint parse(String text) {
         Matcher parts = FORM.matcher(text);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "expected host:port, http://host:port or https://host:port, separated by commas");
-        }
+        checkArgument(
+                parts.matches(),
+                "expected host:port, http://host:port or https://host:port, separated by commas");
         HostPort address = HostPort.parse(parts.group("address"), DEFAULT_PORT);
         // Examples often use 0.0.0.0, which reaches an etcd on the same machine.
         String host = address.host().equals("0.0.0.0") ? address.host() : Host.connectable(address.host());

@@ -1,5 +1,7 @@
 package io.rollcall.server.base.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.rollcall.server.base.identity.NamespaceName;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +51,7 @@ public record RoleMapping(String group, String role, Optional<NamespaceName> nam
         int equals = rest.lastIndexOf('=');
         boolean isValid =
                 quotedGroup == null ? equals > 0 && !rest.startsWith("\"") : equals == 0 && !quotedGroup.isEmpty();
-        if (!isValid) {
-            throw new IllegalArgumentException("invalid rule '" + text + "'" + EXPECTED);
-        }
+        checkArgument(isValid, "invalid rule '%s'%s", text, EXPECTED);
         String[] parts = rest.substring(equals + 1).strip().split(":", 2);
         String role = parts[0].strip();
         if (!ROLES.contains(role)) {

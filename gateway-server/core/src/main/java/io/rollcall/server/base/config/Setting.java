@@ -1,5 +1,7 @@
 package io.rollcall.server.base.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
@@ -653,9 +655,9 @@ public final class Setting<T> {
     }
 
     private static String prefix(String text) {
-        if (text.length() < 2 || !text.endsWith("/")) {
-            throw new IllegalArgumentException("expected a prefix that ends with a slash, such as /rollcall/");
-        }
+        checkArgument(
+                text.length() >= 2 && text.endsWith("/"),
+                "expected a prefix that ends with a slash, such as /rollcall/");
         return text;
     }
 
@@ -694,9 +696,7 @@ public final class Setting<T> {
     }
 
     private static String notEmpty(String text) {
-        if (text.isBlank()) {
-            throw new IllegalArgumentException("expected a value");
-        }
+        checkArgument(!text.isBlank(), "expected a value");
         return text;
     }
 
@@ -732,9 +732,7 @@ public final class Setting<T> {
 
     private static Long size(String text, String min, String max) {
         long size = Sizes.parse(text);
-        if (size < Sizes.parse(min) || size > Sizes.parse(max)) {
-            throw new IllegalArgumentException("expected " + min + ".." + max);
-        }
+        checkArgument(size >= Sizes.parse(min) && size <= Sizes.parse(max), "expected %s..%s", min, max);
         return size;
     }
 
@@ -757,9 +755,7 @@ public final class Setting<T> {
     }
 
     private static String oneOf(String text, List<String> choices) {
-        if (!choices.contains(text)) {
-            throw new IllegalArgumentException("expected one of " + choices);
-        }
+        checkArgument(choices.contains(text), "expected one of %s", choices);
         return text;
     }
 

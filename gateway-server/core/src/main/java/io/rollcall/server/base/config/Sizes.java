@@ -1,5 +1,7 @@
 package io.rollcall.server.base.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,9 +16,7 @@ final class Sizes {
     /** @throws IllegalArgumentException if the text is not a size; the message describes the expected format */
     static long parse(String text) {
         Matcher matcher = FORMAT.matcher(text);
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("expected a size such as 64KiB or 16MiB");
-        }
+        checkArgument(matcher.matches(), "expected a size such as 64KiB or 16MiB");
         return Long.parseLong(matcher.group(1)) * BYTES.getOrDefault(matcher.group(2), 1L);
     }
 

@@ -1,5 +1,7 @@
 package io.rollcall.server.base.identity;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.math.BigInteger;
 
 /**
@@ -14,9 +16,7 @@ import java.math.BigInteger;
 public record Incarnation(long number, boolean implicit) {
 
     public Incarnation {
-        if (number == 0) {
-            throw new IllegalArgumentException("an incarnation number must not be 0");
-        }
+        checkArgument(number != 0, "an incarnation number must not be 0");
     }
 
     /** Returns an incarnation number as an unsigned value (0 to 2^64 - 1), which is how clients print it. */

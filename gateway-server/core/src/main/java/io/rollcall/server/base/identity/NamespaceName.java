@@ -1,5 +1,7 @@
 package io.rollcall.server.base.identity;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -12,13 +14,10 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
 
     /** @throws IllegalArgumentException if the value is not a valid name; the message describes the expected format */
     public NamespaceName {
-        if (!LABEL.matcher(value).matches()) {
-            throw new IllegalArgumentException(
-                    "expected 1 to 63 characters from a-z, 0-9 and '-', not starting or ending with '-'");
-        }
-        if (value.equals(GATEWAY)) {
-            throw new IllegalArgumentException("'" + GATEWAY + "' is reserved for the gateway itself");
-        }
+        checkArgument(
+                LABEL.matcher(value).matches(),
+                "expected 1 to 63 characters from a-z, 0-9 and '-', not starting or ending with '-'");
+        checkArgument(!value.equals(GATEWAY), "'%s' is reserved for the gateway itself", GATEWAY);
     }
 
     /** Parses a namespace name. Returns empty if the value is not a valid name. */

@@ -1,5 +1,7 @@
 package io.rollcall.server.base.identity;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 /** The id of a node within its namespace, from 0 to 2147483647. */
 public record NodeId(int value) implements Comparable<NodeId> {
     /** The range of valid node ids, formatted for use in error messages. */
@@ -10,9 +12,7 @@ public record NodeId(int value) implements Comparable<NodeId> {
 
     /** @throws IllegalArgumentException if the value is out of range */
     public NodeId {
-        if (value < 0) {
-            throw new IllegalArgumentException("expected a number from " + RANGE);
-        }
+        checkArgument(value >= 0, "expected a number from %s", RANGE);
     }
 
     public static NodeId of(int value) {

@@ -1,5 +1,7 @@
 package io.rollcall.server.base.identity;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.Caller.OperatorCaller;
 import io.rollcall.server.base.identity.Caller.ReaderCaller;
@@ -32,14 +34,13 @@ public record SpiffeId(String trustDomain, Caller caller) {
      */
     public static SpiffeId parse(String uri) {
         Matcher matcher = PATTERN.matcher(uri);
-        if (uri.length() > MAX_LENGTH || !matcher.matches()) {
-            throw new IllegalArgumentException(
-                    "expected spiffe://<trust-domain>/ns/<namespace>/node/<id>, …/operator/<name> or …/reader/<name>");
-        }
+        checkArgument(
+                uri.length() <= MAX_LENGTH && matcher.matches(),
+                "expected spiffe://<trust-domain>/ns/<namespace>/node/<id>, …/operator/<name> or …/reader/<name>");
         String last = matcher.group(4);
-        if (isDotSegment(matcher.group(1)) || isDotSegment(last)) {
-            throw new IllegalArgumentException("a SPIFFE ID must not contain a '.' or '..' segment");
-        }
+        checkArgument(
+                !isDotSegment(matcher.group(1)) && !isDotSegment(last),
+                "a SPIFFE ID must not contain a '.' or '..' segment");
         NamespaceName namespace = new NamespaceName(matcher.group(2));
         Caller caller =
                 switch (matcher.group(3)) {

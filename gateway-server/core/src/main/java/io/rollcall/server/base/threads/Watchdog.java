@@ -1,5 +1,7 @@
 package io.rollcall.server.base.threads;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -84,9 +86,7 @@ public final class Watchdog implements AutoCloseable {
     }
 
     Watchdog(int limit, Listener listener, Executor listenerExecutor, Runnable exit) {
-        if (limit < 1) {
-            throw new IllegalArgumentException("watchdog limit: " + limit + " ticks (expected: 1 or more)");
-        }
+        checkArgument(limit >= 1, "watchdog limit: %s ticks (expected: 1 or more)", limit);
         this.limit = limit;
         this.listener = listener;
         this.listenerExecutor = listenerExecutor;

@@ -1,5 +1,7 @@
 package io.rollcall.server.registry.leader;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
@@ -17,9 +19,7 @@ import java.time.Instant;
 public record LeaderClaim(NodeId reporter, Session leader, long term, Instant at, boolean isContested) {
 
     public LeaderClaim {
-        if (term < 0) {
-            throw new IllegalArgumentException("term: " + term + " (expected: 1 or more, or 0 for none)");
-        }
+        checkArgument(term >= 0, "term: %s (expected: 1 or more, or 0 for none)", term);
     }
 
     boolean isSelfReported() {

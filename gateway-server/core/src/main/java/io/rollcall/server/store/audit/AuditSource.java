@@ -1,5 +1,7 @@
 package io.rollcall.server.store.audit;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.rollcall.server.base.system.UserPath;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
@@ -35,10 +37,9 @@ public record AuditSource(Path path) {
      */
     public static AuditSource of(String argument) {
         Path path = UserPath.of(argument);
-        if (!Files.exists(path)) {
-            throw new IllegalArgumentException(
-                    "the path does not exist; pass the gateway's data directory or an exported log");
-        }
+        checkArgument(
+                Files.exists(path),
+                "the path does not exist; pass the gateway's data directory or an exported log");
         return new AuditSource(path);
     }
 
