@@ -213,12 +213,13 @@ class UpgradeIT {
         assertThat(viewer.run("join-token create web").exitCode()).isEqualTo(1);
     }
 
-    /** With {@code --cert}, the client does not renew, so only the node port can refuse it. */
-    private AdminCli.Result callWithCertificate(String credentials) {
-        return AdminCli.run(
-                "node list --timeout 1m --target localhost:" + nodePort,
-                "--credentials=" + dir.resolve(credentials),
-                "--cert=" + dir.resolve(credentials + "/cert.pem"));
+    /** The client cannot renew a copy that lacks {@code enrollment.json}, so only the node port can refuse the call. */
+    private AdminCli.Result callWithCertificate(String credentials) throws IOException {
+        Path copy = Files.createTempDirectory(dir, credentials);
+        for (String file : List.of("cert.pem", "key.pem", "ca.pem", "token.jwt")) {
+            Files.copy(dir.resolve(credentials).resolve(file), copy.resolve(file));
+        }
+        return asNode("node list --target localhost:" + nodePort, copy.toString());
     }
 
     private void assertRefused(String command, String credentials, String reason) {
