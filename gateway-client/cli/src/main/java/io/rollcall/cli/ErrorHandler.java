@@ -113,7 +113,8 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         List<String> variables = options.stream()
                 .filter(option -> line.getCommandSpec().findOption(option) != null)
                 .filter(option -> !line.getParseResult().hasMatchedOption(option))
-                .map(option -> option.replace("--", "ROLLCALL_").replace('-', '_').toUpperCase(Locale.ROOT))
+                .map(option ->
+                        option.replace("--", "ROLLCALL_").replace('-', '_').toUpperCase(Locale.ROOT))
                 .filter(variable -> !System.getenv().getOrDefault(variable, "").isEmpty())
                 .toList();
         return variables.isEmpty() || (exitCode != ExitCode.UNREACHABLE && exitCode != ExitCode.CREDENTIALS)

@@ -86,7 +86,9 @@ class RecordFixturesTest {
     }
 
     static List<Sample> jsonSamples() {
-        return samples().stream().filter(sample -> !PLAIN.contains(sample.kind())).toList();
+        return samples().stream()
+                .filter(sample -> !PLAIN.contains(sample.kind()))
+                .toList();
     }
 
     private static Class<?> typeOf(Kind kind) throws ClassNotFoundException {
@@ -149,15 +151,19 @@ class RecordFixturesTest {
 
         assertThat(identities.find(alpha, IdentityName.node(3)).orElseThrow().state(Instant.EPOCH))
                 .isEqualTo(EnrolledIdentity.State.REVOKED);
-        assertThat(identities.findKey(alpha, "fake-key-1").map(EnrolledKey::revoked)).hasValue(true);
-        assertThat(identities.findKey(alpha, "fake-key-2").map(EnrolledKey::replaced)).hasValue(true);
-        assertThat(tokens.findLatest(alpha, "faketoken001").map(JoinTokenRecord::revocation)).isPresent();
+        assertThat(identities.findKey(alpha, "fake-key-1").map(EnrolledKey::revoked))
+                .hasValue(true);
+        assertThat(identities.findKey(alpha, "fake-key-2").map(EnrolledKey::replaced))
+                .hasValue(true);
+        assertThat(tokens.findLatest(alpha, "faketoken001").map(JoinTokenRecord::revocation))
+                .isPresent();
         assertThat(new CertificateBlocklist(store, budget).find(new MemberCertificate("beta/node/3", "1f2e3d")))
                 .isPresent();
         assertThat(RestoreRecord.find(store)).isPresent();
 
         ExternalTrust trust = namespaces.load(
-                new NamespaceName("beta"), namespaces.find("beta").map(NamespaceRecord::external).orElseThrow());
+                new NamespaceName("beta"),
+                namespaces.find("beta").map(NamespaceRecord::external).orElseThrow());
         assertThat(trust.crl().orElseThrow().read("crl", 100)).asString(UTF_8).isEqualTo("fake  chunk");
         assertThat(trust.issuer()).hasValue("https://login.example.com");
         assertThat(trust.allowsCertificateOnlyDiscovery()).isTrue();
@@ -178,7 +184,8 @@ class RecordFixturesTest {
         for (JsonPointer field : fields(root, JsonPointer.empty())) {
             String name = field.last().getMatchingProperty();
             variants.add(edit(root, field, parent -> parent.set("unknown_field", root.at(field))));
-            variants.add(sample.json().replace('"' + name + "\":", "\"%s\":%s,\"%1$s\":".formatted(name, root.at(field))));
+            variants.add(
+                    sample.json().replace('"' + name + "\":", "\"%s\":%s,\"%1$s\":".formatted(name, root.at(field))));
             if (!MAP.matcher(field.head().toString()).matches()) {
                 variants.add(edit(root, field, parent -> parent.remove(name)));
             }
@@ -248,7 +255,8 @@ class RecordFixturesTest {
 
     private static void assertDenied(Sample sample, StoredRecords<?> records, DamagedRecords damaged) {
         if (sample.kind().belongsToNamespace()) {
-            assertThat(damaged.problems()).containsOnlyKeys(new NamespaceName(sample.key().split("/", 2)[0]));
+            assertThat(damaged.problems())
+                    .containsOnlyKeys(new NamespaceName(sample.key().split("/", 2)[0]));
         } else {
             assertThat(records.get(sample.key())).isEmpty();
         }
@@ -260,7 +268,8 @@ class RecordFixturesTest {
         T value = (T) sample.read();
         String key = sample.key();
 
-        assertThat(records.replaceBestEffort(key, records.get(key).orElse(null), value, List.of())).isFalse();
+        assertThat(records.replaceBestEffort(key, records.get(key).orElse(null), value, List.of()))
+                .isFalse();
         T cached = records.get(key).orElse(null);
         assertThatThrownBy(() -> records.replace(key, cached, value, List.of())).hasMessageContaining("is damaged");
         assertThatThrownBy(() -> records.replace(key, cached, null, List.of())).hasMessageContaining("is damaged");

@@ -35,7 +35,9 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
     @Test
     void d3_aStoredCredential_worksUntilItsRecordBecomesUnreadable() throws IOException {
         for (Kind kind : List.of(Kind.COOKIE_KEY, Kind.METRICS_TOKEN, Kind.UPTIME, Kind.GATEWAY_CA)) {
-            assertThat(fixture.records(kind)).as("the gateway uses the fixture's key of %s", kind).hasSize(1);
+            assertThat(fixture.records(kind))
+                    .as("the gateway uses the fixture's key of %s", kind)
+                    .hasSize(1);
         }
         assertRefusedAfterChange(Kind.API_TOKEN, fixture.newBrowser(), "Authorization", "Bearer fake-api-token");
         assertRefusedAfterChange(Kind.SESSION, fixture.signedIn("erin", "viewer"));
@@ -45,10 +47,13 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
     private void assertRefusedAfterChange(Kind kind, Browser browser, String... headers) {
         assertThat(browser.get("/api/v1/namespaces", headers).statusCode()).isEqualTo(200);
 
-        fixture.records(kind).forEach((key, json) -> store.put(kind, key, new Sample(kind, key, json).withUnknownField()));
+        fixture.records(kind)
+                .forEach((key, json) -> store.put(kind, key, new Sample(kind, key, json).withUnknownField()));
         store.notifyListeners();
 
-        assertThat(browser.get("/api/v1/namespaces", headers).statusCode()).as("%s", kind).isEqualTo(401);
+        assertThat(browser.get("/api/v1/namespaces", headers).statusCode())
+                .as("%s", kind)
+                .isEqualTo(401);
     }
 
     @Test

@@ -69,7 +69,8 @@ class EtcdRestoreIT {
 
     private void adopt() throws IOException {
         try (EtcdClient client = StoreInternals.client(etcd)) {
-            new EtcdRegistry(client, new EtcdKeys("/rollcall/")).adopt(new SecureRandom(), Instant.now(), new EnrollmentRestore(null, false));
+            new EtcdRegistry(client, new EtcdKeys("/rollcall/"))
+                    .adopt(new SecureRandom(), Instant.now(), new EnrollmentRestore(null, false));
         }
     }
 

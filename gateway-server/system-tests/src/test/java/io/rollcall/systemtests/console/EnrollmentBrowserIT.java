@@ -91,9 +91,8 @@ class EnrollmentBrowserIT {
                 ConsoleBrowser.screenshot(page, "enrollment-flow-revoked");
             }
             assertThat(BROWSER.errors())
-                    .satisfiesExactly(
-                            error -> assertThat(error).contains("503"),
-                            error -> assertThat(error).contains("404"));
+                    .satisfiesExactly(error -> assertThat(error).contains("503"), error -> assertThat(error)
+                            .contains("404"));
         }
     }
 
@@ -116,7 +115,8 @@ class EnrollmentBrowserIT {
     private void failRefresh(int status, Map<String, String> headers) {
         page.route(
                 Pattern.compile("/connect\\?"),
-                route -> route.fulfill(new Route.FulfillOptions().setStatus(status).setHeaders(headers)),
+                route -> route.fulfill(
+                        new Route.FulfillOptions().setStatus(status).setHeaders(headers)),
                 new Page.RouteOptions().setTimes(1));
         page.evaluate("htmx.ajax('GET', location.href, { source: '#live', swap: 'none' })");
         assertThat(page.getByTestId("command")).isVisible();

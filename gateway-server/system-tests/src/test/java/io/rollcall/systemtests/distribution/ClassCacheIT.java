@@ -40,7 +40,8 @@ class ClassCacheIT {
 
     @Test
     void theSecondRun_usesTheCache_andABadCacheDoesNoHarm() throws Exception {
-        ShellCommand.lines(dir, "cp -R \"$1\" home; mkdir -m 700 cache blocked; touch blocked/rollcall", Distribution.tree());
+        ShellCommand.lines(
+                dir, "cp -R \"$1\" home; mkdir -m 700 cache blocked; touch blocked/rollcall", Distribution.tree());
         try (InProcessGateway started = InProcessGateway.start(dir)) {
             gateway = started;
             ShellCommand.lines(dir, "XDG_CACHE_HOME=$PWD/cache home/bin/rollcall node list --help");

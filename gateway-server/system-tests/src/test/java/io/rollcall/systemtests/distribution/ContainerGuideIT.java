@@ -45,7 +45,8 @@ class ContainerGuideIT {
                     """.formatted(tenant));
         }
         assertThat(host.run("podman exec gateway cat /proc/1/status")).anyMatch(line -> line.startsWith("Uid:\t65532"));
-        assertThat(host.run("podman logs gateway")).noneMatch(line -> line.matches(".*(ERROR|Read-only|other users).*"));
+        assertThat(host.run("podman logs gateway"))
+                .noneMatch(line -> line.matches(".*(ERROR|Read-only|other users).*"));
         assertThat(host.run("podman stop --time 120 gateway; podman inspect --format '{{.State.ExitCode}}' gateway"))
                 .endsWith("0");
 
@@ -69,8 +70,7 @@ class ContainerGuideIT {
     private void startGateway() throws Exception {
         String commands = GuideText.section("production.md", "In a container").split("```.*\n")[1];
         host.run(commands.replace("VERSION", Distribution.VERSION));
-        await().pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() ->
-                        assertThat(host.run("podman logs gateway")).anyMatch(line -> line.startsWith("Gateway ready:")));
+        await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(host.run("podman logs gateway"))
+                .anyMatch(line -> line.startsWith("Gateway ready:")));
     }
 }

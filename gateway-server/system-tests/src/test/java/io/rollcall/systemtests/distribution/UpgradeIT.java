@@ -167,7 +167,14 @@ class UpgradeIT {
         Map<String, JsonNode> state = new TreeMap<>();
         state.putAll(fields("api-token list", "name", "/access/namespaces", "/access/global_role", "/expires_at"));
         for (String namespace : List.of("db", "web")) {
-            state.putAll(fields("namespace show " + namespace, "name", "/enrollment/credential_lifetime", "/enrollment/cas/0/certificate", "/bootstrap_policy", "/node_timeout", "/epoch"));
+            state.putAll(fields(
+                    "namespace show " + namespace,
+                    "name",
+                    "/enrollment/credential_lifetime",
+                    "/enrollment/cas/0/certificate",
+                    "/bootstrap_policy",
+                    "/node_timeout",
+                    "/epoch"));
             state.putAll(fields("join-token list " + namespace, "id", "/state", "/uses", "/max_uses", "/expires_at"));
             state.putAll(fields(
                     "node list " + namespace,
@@ -299,8 +306,8 @@ class UpgradeIT {
     }
 
     private void awaitReady(String namespace, int id) {
-        eventually(() -> assertThat(
-                        admin.ok("node list " + namespace + " --state ready --json").json())
+        eventually(() -> assertThat(admin.ok("node list " + namespace + " --state ready --json")
+                        .json())
                 .extracting(node -> node.path("node_id").asInt())
                 .contains(id));
     }

@@ -59,7 +59,8 @@ class RestoredTokensIT {
         Path masterKey;
         try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
             masterKey = admin.gateway().certs().dir().resolve("master.key");
-            admin.admin().createNamespace(EnrollingGateway.ADMIN, "shop", IssuanceRules.DEFAULT, NamespaceSettings.NONE);
+            admin.admin()
+                    .createNamespace(EnrollingGateway.ADMIN, "shop", IssuanceRules.DEFAULT, NamespaceSettings.NONE);
             used = admin.token("shop", 1);
             usable = admin.token("shop", 2);
             new EnrollmentClient("shop").enroll(admin.gateway(), used);
@@ -103,9 +104,11 @@ class RestoredTokensIT {
                 assertThat(late.enroll(gateway, usable).error()).isEqualTo("join_token_revoked");
             }
         }
-        assertThat(new AuditLines(dir.resolve("data")).of("restored")).singleElement().satisfies(event -> {
-            assertThat(event.get("revoked_join_tokens").asInt()).isEqualTo(keeps ? 0 : 1);
-            assertThat(event.has("backup_time")).isEqualTo(command.equals("restore"));
-        });
+        assertThat(new AuditLines(dir.resolve("data")).of("restored"))
+                .singleElement()
+                .satisfies(event -> {
+                    assertThat(event.get("revoked_join_tokens").asInt()).isEqualTo(keeps ? 0 : 1);
+                    assertThat(event.has("backup_time")).isEqualTo(command.equals("restore"));
+                });
     }
 }

@@ -43,15 +43,24 @@ class EnrollmentFixturesTest {
         for (String json : Files.readAllLines(FIXTURES)) {
             EnrollmentState state = read(json);
             Map<String, Object> reply = Map.of(
-                    "identity", state.identity(),
-                    "targets", state.targets(),
-                    "enroll_addresses", state.enrollAddresses(),
-                    "version", state.version(),
-                    "renew_after", 60,
-                    "certificate", certificate,
-                    "gateway_ca", certificate,
-                    "bundle", certificate,
-                    "token", "fake-token");
+                    "identity",
+                    state.identity(),
+                    "targets",
+                    state.targets(),
+                    "enroll_addresses",
+                    state.enrollAddresses(),
+                    "version",
+                    state.version(),
+                    "renew_after",
+                    60,
+                    "certificate",
+                    certificate,
+                    "gateway_ca",
+                    certificate,
+                    "bundle",
+                    certificate,
+                    "token",
+                    "fake-token");
             Map<String, String> files = EnrollmentReply.parse(
                             new Gson().toJson(reply).getBytes(UTF_8),
                             new HostPort("gateway.example.com", 50053),

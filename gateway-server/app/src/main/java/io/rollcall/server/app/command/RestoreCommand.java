@@ -52,7 +52,8 @@ final class RestoreCommand extends Subcommand {
         }
         try (Backups backups = BackupCommand.open(config)) {
             // Unlike config.read(), this does not print the name of the default file a second time.
-            EnrollmentRestore filter = restore.filter(config.isDataDirOnly() ? null : config.source().read());
+            EnrollmentRestore filter = restore.filter(
+                    config.isDataDirOnly() ? null : config.source().read());
             String summary =
                     isStreamed ? backups.restore(System.in, filter) : backups.restore(file.toAbsolutePath(), filter);
             out().println(summary);

@@ -41,7 +41,8 @@ record ParsedCrl(
         return new ParsedCrl(
                 issuer,
                 signer,
-                signer.isEmpty() && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty(),
+                signer.isEmpty()
+                        && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty(),
                 Extensions.authorityKeyId(crl),
                 Optional.ofNullable(crl.getExtensionValue(Extensions.ISSUING_DISTRIBUTION_POINT))
                         .map(HexFormat.of()::formatHex),
@@ -84,7 +85,8 @@ record ParsedCrl(
 
     /** Returns whether the signer could be an intermediate CA below the bundle, whose certificate clients send. */
     boolean maySignerChainTo(TrustBundle bundle) {
-        boolean isRoot = signer.isPresent() && signer.get().getIssuerX500Principal().equals(issuer);
+        boolean isRoot =
+                signer.isPresent() && signer.get().getIssuerX500Principal().equals(issuer);
         return !isRoot && bundle.authorities().stream().anyMatch(ca -> ca.getBasicConstraints() > 0);
     }
 

@@ -99,7 +99,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
             check(crl, entries, name(source, issuer), now);
             crls.add(ParsedCrl.of(crl, entries, signer, bundle));
             if (signer.isPresent() && crl.getNextUpdate() != null) {
-                lifetimes.add(new Lifetime(crl.getThisUpdate().toInstant(), crl.getNextUpdate().toInstant()));
+                lifetimes.add(new Lifetime(
+                        crl.getThisUpdate().toInstant(), crl.getNextUpdate().toInstant()));
             }
         }
         return new RevocationList(source, crls, lifetimes.build().min(Comparator.comparing(Lifetime::end)));
@@ -199,7 +200,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
 
     /** Returns whether a certificate that the active CRL revokes could be valid with the bundle and these CRLs. */
     private boolean readmitsAnyOf(ParsedCrl active, TrustBundle bundle) {
-        boolean concernsAnchor = active.isSignerIn(bundle) || bundle.authorities().stream().anyMatch(active::lists);
+        boolean concernsAnchor =
+                active.isSignerIn(bundle) || bundle.authorities().stream().anyMatch(active::lists);
         if (!concernsAnchor && !active.maySignerChainTo(bundle)) {
             return false;
         }
@@ -208,8 +210,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         List<ParsedCrl> enforced = crls.stream()
                 .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))
                 .toList();
-        return active.serials().stream()
-                .anyMatch(serial -> enforced.stream().noneMatch(crl -> crl.serials().contains(serial)));
+        return active.serials().stream().anyMatch(serial -> enforced.stream()
+                .noneMatch(crl -> crl.serials().contains(serial)));
     }
 
     private static boolean isSignedBy(X509Certificate ca, X509CRL crl) {

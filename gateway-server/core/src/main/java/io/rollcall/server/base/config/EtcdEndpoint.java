@@ -22,8 +22,7 @@ public record EtcdEndpoint(String scheme, HostPort address) {
     static EtcdEndpoint parse(String text) {
         Matcher parts = FORM.matcher(text);
         checkArgument(
-                parts.matches(),
-                "expected host:port, http://host:port or https://host:port, separated by commas");
+                parts.matches(), "expected host:port, http://host:port or https://host:port, separated by commas");
         HostPort address = HostPort.parse(parts.group("address"), DEFAULT_PORT);
         // Examples often use 0.0.0.0, which reaches an etcd on the same machine.
         String host = address.host().equals("0.0.0.0") ? address.host() : Host.connectable(address.host());

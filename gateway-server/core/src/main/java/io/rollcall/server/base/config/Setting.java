@@ -70,8 +70,11 @@ public final class Setting<T> {
                     "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
                     "TEXT")
             .reloadable();
-    public static final Setting<String> LOG_FORMAT =
-            oneOf("log-format", "text", List.of("text", "json"), "Format of the log on standard error. With json, each line is one JSON object.");
+    public static final Setting<String> LOG_FORMAT = oneOf(
+            "log-format",
+            "text",
+            List.of("text", "json"),
+            "Format of the log on standard error. With json, each line is one JSON object.");
     public static final Setting<Boolean> DEV = flag(
                     "dev", "Accept development CAs, and allow etcd without TLS. Never use it in production.")
             .reloadable();
@@ -243,8 +246,8 @@ public final class Setting<T> {
 
     // Namespace quotas
 
-    public static final Setting<Integer> QUOTA_NODES =
-            quota("quota-nodes", "10000", 10_000_000, "Maximum number of live nodes per namespace, across all gateways.");
+    public static final Setting<Integer> QUOTA_NODES = quota(
+            "quota-nodes", "10000", 10_000_000, "Maximum number of live nodes per namespace, across all gateways.");
     public static final Setting<Integer> QUOTA_CONNECTIONS = quota(
             "quota-connections",
             "10000",
@@ -265,8 +268,8 @@ public final class Setting<T> {
                     "Maximum total size of node metadata, capabilities and addresses per namespace, across all"
                             + " gateways.")
             .reloadable();
-    public static final Setting<Integer> QUOTA_WRITE_RATE =
-            quota("quota-write-rate", "200", 10_000_000, "Maximum writes per second per namespace, across all gateways.");
+    public static final Setting<Integer> QUOTA_WRITE_RATE = quota(
+            "quota-write-rate", "200", 10_000_000, "Maximum writes per second per namespace, across all gateways.");
     public static final Setting<Integer> QUOTA_READ_RATE = quota(
             "quota-read-rate",
             "500",
@@ -410,8 +413,12 @@ public final class Setting<T> {
 
     public static final Setting<Duration> AUDIT_RETENTION =
             duration("audit-retention", "30d", "1m", "3660d", "How long to retain audit records.");
-    public static final Setting<Long> AUDIT_MAX_SIZE =
-            size("audit-max-size", "2GiB", "16KiB", "4096GiB", "Maximum database space for the audit log. When space runs out, the namespaces that use more than an equal"
+    public static final Setting<Long> AUDIT_MAX_SIZE = size(
+            "audit-max-size",
+            "2GiB",
+            "16KiB",
+            "4096GiB",
+            "Maximum database space for the audit log. When space runs out, the namespaces that use more than an equal"
                     + " share lose their oldest records.");
     public static final Setting<Boolean> AUDIT_STDOUT =
             flag("audit-stdout", "Also write each audit record to standard output as a line of JSON.");
@@ -425,15 +432,16 @@ public final class Setting<T> {
             "Comma-separated host:port addresses or URLs of the etcd members. A name may have several addresses."
                     + " Required if store is etcd.");
     /** The value is empty if the gateway connects to etcd without TLS. */
-    public static final Setting<Optional<Path>> ETCD_CA =
-            optionalPath("etcd-ca", "PEM file with the CAs that verify etcd. If not set, the gateway connects without TLS, which is allowed"
+    public static final Setting<Optional<Path>> ETCD_CA = optionalPath(
+            "etcd-ca",
+            "PEM file with the CAs that verify etcd. If not set, the gateway connects without TLS, which is allowed"
                     + " only in dev mode.");
     /** The value is empty if the gateway presents no client certificate to etcd. */
     public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
             optionalPath("etcd-certificate", "PEM file with the gateway's client certificate for etcd.");
 
-    public static final Setting<Optional<Path>> ETCD_KEY_FILE =
-            optionalPath("etcd-key-file", "PEM file with the private key for etcd-certificate (PKCS#8, SEC1 or PKCS#1).");
+    public static final Setting<Optional<Path>> ETCD_KEY_FILE = optionalPath(
+            "etcd-key-file", "PEM file with the private key for etcd-certificate (PKCS#8, SEC1 or PKCS#1).");
     /** The value is empty if etcd does not use password authentication. */
     public static final Setting<Optional<Path>> ETCD_LOGIN_FILE =
             optionalPath("etcd-login-file", "File with the user:password for etcd.");

@@ -38,8 +38,7 @@ public record AuditSource(Path path) {
     public static AuditSource of(String argument) {
         Path path = UserPath.of(argument);
         checkArgument(
-                Files.exists(path),
-                "the path does not exist; pass the gateway's data directory or an exported log");
+                Files.exists(path), "the path does not exist; pass the gateway's data directory or an exported log");
         return new AuditSource(path);
     }
 

@@ -64,7 +64,8 @@ public final class EnrollmentRestore implements RestoreFilter {
     }
 
     private RawRecord revokeIfUsable(RawRecord record, RestoreRecord restore) {
-        JoinTokenRecord token = parse(record, Kind.JOIN_TOKEN, JoinTokenRecord.class).orElse(null);
+        JoinTokenRecord token =
+                parse(record, Kind.JOIN_TOKEN, JoinTokenRecord.class).orElse(null);
         if (token == null) {
             return record;
         }
@@ -72,8 +73,8 @@ public final class EnrollmentRestore implements RestoreFilter {
         // An interrupted adoption has revoked tokens without listing them.
         if (isUsable || (record.isRevokedByRestore() && !keepsTokens)) {
             String description = token.options().description();
-            listed.add("  " + token.namespace().name() + " " + token.id() + " for " + token.options().describe()
-                    + (description.isEmpty() ? "" : ": " + description));
+            listed.add("  " + token.namespace().name() + " " + token.id() + " for "
+                    + token.options().describe() + (description.isEmpty() ? "" : ": " + description));
         }
         if (!isUsable || keepsTokens) {
             return record;

@@ -79,7 +79,8 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
     /** Returns a name for this version of the trust. The prefix keeps YAML from reading it as a number. */
     public String id() {
         String content = StoredRecords.toJson(new StoredTrust(new TreeMap<>(options), new TreeMap<>(files)));
-        return "trust-" + Hashing.sha256().hashUnencodedChars(content).toString().substring(0, 12);
+        return "trust-"
+                + Hashing.sha256().hashUnencodedChars(content).toString().substring(0, 12);
     }
 
     private static String withoutSecrets(String key, String file) {

@@ -57,7 +57,8 @@ class EtcdBackupTest {
     }
 
     private String restore(Etcd client, BackupContent backup) throws IOException {
-        return backups(client).restore(new ByteArrayInputStream(SampleData.archive(backup)), (records, restore) -> records);
+        return backups(client)
+                .restore(new ByteArrayInputStream(SampleData.archive(backup)), (records, restore) -> records);
     }
 
     private Backups backups(Etcd client) {

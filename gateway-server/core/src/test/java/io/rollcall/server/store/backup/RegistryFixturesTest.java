@@ -72,7 +72,8 @@ class RegistryFixturesTest {
 
             new EtcdRestore(etcd, new EtcdKeys(target)).run(content, "registry1");
 
-            assertThat(etcd.range(Requests.all(ByteString.copyFromUtf8(target)).build()).getKvsList())
+            assertThat(etcd.range(Requests.all(ByteString.copyFromUtf8(target)).build())
+                            .getKvsList())
                     .map(value -> value.getKey().substring(target.length()).toStringUtf8() + " "
                             + value.getValue().toStringUtf8())
                     .containsExactlyElementsOf(lines("etcd.txt"));
@@ -116,7 +117,8 @@ class RegistryFixturesTest {
 
     private static <T> T roundTrip(Row<T> row, String namespace, long key, String text) throws IOException {
         T value = ChecksummedValue.read(row, namespace, key, ByteString.copyFromUtf8(text));
-        assertThat(ChecksummedValue.write(row, namespace, key, value).toStringUtf8()).isEqualTo(text);
+        assertThat(ChecksummedValue.write(row, namespace, key, value).toStringUtf8())
+                .isEqualTo(text);
         return value;
     }
 

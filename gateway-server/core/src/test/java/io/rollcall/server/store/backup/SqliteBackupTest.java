@@ -111,7 +111,8 @@ class SqliteBackupTest {
         }
         for (String name : List.of("registry.db", "registry.db-wal", "audit.head", "audit.db")) {
             Path file = Files.writeString(dir.resolve(name), "old data");
-            assertThatThrownBy(() -> restore(dir, NEW)).hasMessageContainingAll("already has data", "move its files", "new data-dir");
+            assertThatThrownBy(() -> restore(dir, NEW))
+                    .hasMessageContainingAll("already has data", "move its files", "new data-dir");
             assertThat(files(dir, "")).containsOnly(name, "gateway.lock");
             assertThat(file).hasContent("old data");
             Files.delete(file);

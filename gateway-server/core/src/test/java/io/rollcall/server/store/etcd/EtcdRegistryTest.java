@@ -124,7 +124,10 @@ class EtcdRegistryTest {
         var before = etcd.range(Requests.all(keys.all()).build()).getKvsList();
 
         for (Executable use : List.<Executable>of(
-                () -> startGateway(etcd), registry::read, () -> registry.adopt(random, Instant.now(), (records, restore) -> records), () -> restore(Map.of()))) {
+                () -> startGateway(etcd),
+                registry::read,
+                () -> registry.adopt(random, Instant.now(), (records, restore) -> records),
+                () -> restore(Map.of()))) {
             assertThatThrownBy(use::execute).hasMessageContainingAll("unreleased build", "new etcd-prefix");
         }
         assertThat(etcd.range(Requests.all(keys.all()).build()).getKvsList()).isEqualTo(before);
@@ -140,7 +143,8 @@ class EtcdRegistryTest {
     void d3_anUnfinishedRestore_isNeitherBackedUpNorAdopted() throws IOException {
         beginRestore();
         assertThatThrownBy(registry::read).hasMessageContaining("has not finished");
-        assertThatThrownBy(() -> registry.adopt(random, Instant.now(), (records, restore) -> records)).hasMessageContaining("has not finished");
+        assertThatThrownBy(() -> registry.adopt(random, Instant.now(), (records, restore) -> records))
+                .hasMessageContaining("has not finished");
     }
 
     @Test

@@ -197,11 +197,16 @@ class NamespaceEditorTest {
     private Map<String, CertificateAuthority> hierarchy() {
         CertificateAuthority root = root("root", 1);
         return Map.of(
-                "root", root,
-                "middle", new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock),
-                "rekeyed", new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock),
-                "other", root("other", 1),
-                "flat", root("flat", 0));
+                "root",
+                root,
+                "middle",
+                new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock),
+                "rekeyed",
+                new CertificateAuthority(root.certificate(DevCerts.authoritySpec("middle")), clock),
+                "other",
+                root("other", 1),
+                "flat",
+                root("flat", 0));
     }
 
     private CertificateAuthority root(String name, int pathLength) {
@@ -223,7 +228,8 @@ class NamespaceEditorTest {
             String[] parts = crl.split("[:!]", -1);
             CertificateAuthority signer = cas.get(parts[0]);
             long number = Long.parseLong(parts[1]);
-            X509Certificate revoked = parts[0].equals("root") ? cas.get("middle").authority() : node;
+            X509Certificate revoked =
+                    parts[0].equals("root") ? cas.get("middle").authority() : node;
             file.append(
                     crl.endsWith("!") ? TestCrls.numbered(signer, number, revoked) : TestCrls.numbered(signer, number));
         }
@@ -306,7 +312,8 @@ class NamespaceEditorTest {
         update(path, gateway, crl);
 
         assertThat(store.rows.get(Kind.NAMESPACE, "alpha")).doesNotContain("\"issuer\"", "force-replace");
-        assertThatThrownBy(() -> update(path, gateway, TestCrls.numbered(ca, 1))).hasMessageContaining("is older");
+        assertThatThrownBy(() -> update(path, gateway, TestCrls.numbered(ca, 1)))
+                .hasMessageContaining("is older");
     }
 
     @Test
