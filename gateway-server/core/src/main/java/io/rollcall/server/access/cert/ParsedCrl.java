@@ -60,7 +60,7 @@ record ParsedCrl(
 
     /** Returns whether both CRLs cover the same certificates, so that one supersedes the other. */
     boolean hasSameScope(ParsedCrl other) {
-        boolean hasSameSigner = signer.isPresent() && other.signer.isPresent()
+        boolean hasSameSigner = (signer.isPresent() && other.signer.isPresent())
                 ? mayBeSignedBy(other.signer.get())
                 : Extensions.mayBeSameKey(keyId, other.keyId);
         return hasSameSigner && issuer.equals(other.issuer) && distributionPoint.equals(other.distributionPoint);
