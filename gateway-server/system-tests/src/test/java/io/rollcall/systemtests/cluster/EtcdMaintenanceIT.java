@@ -246,7 +246,7 @@ class EtcdMaintenanceIT {
         }
         Path exported = dir.resolve("exported.zip");
         assertThat(Script.output("rollcall-gateway backup", arguments(onEtcd, exported)))
-                .contains("1 namespace");
+                .contains("2 namespaces, 2 nodes");
         Script.output(
                 "rollcall-gateway restore", "--data-dir", Files.createDirectories(dir.resolve("home/data")), exported);
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("home"), "--store", "sqlite");
