@@ -210,7 +210,7 @@ class UpgradeIT {
         assertThat(callWithCertificate("kept").exitCode()).isZero();
         assertThat(callWithCertificate("revoked").exitCode()).isEqualTo(4);
         assertRefused("enroll", "revoked", "identity_revoked");
-        assertRefused("enroll " + revokedToken, "stranger", "join_token_revoked");
+        assertRefused("enroll " + revokedToken, "uninvited", "join_token_revoked");
         assertRefused("enroll " + usedToken, "latecomer", "join_token_used");
 
         AdminCli viewer = new AdminCli(dir.resolve("tenant.json"));
