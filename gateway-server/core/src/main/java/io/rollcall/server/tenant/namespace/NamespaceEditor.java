@@ -290,7 +290,7 @@ public final class NamespaceEditor {
             ExternalTrust active = records.load(name, previous);
             List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
             regressions.addAll(material.checkReplacement(TrustPolicyLoader.stored(active, true), clock.instant()));
-            // The value names the trust that it replaces, so a key that is left in the file permits no later change.
+            // The value names the trust that it replaces, so a key that is left in the file applies to no other.
             if (!regressions.isEmpty() && !previous.id().equals(trust.options().get(ExternalTrust.FORCE))) {
                 throw new IllegalArgumentException(String.join("; ", regressions) + ". If the change is intended, add '"
                         + ExternalTrust.FORCE + ": " + previous.id() + "' to the namespace's definition");
