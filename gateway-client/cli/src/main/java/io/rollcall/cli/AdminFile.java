@@ -72,7 +72,8 @@ record AdminFile(
                 "no administrator credentials in "
                         + paths.stream().map(Path::toString).collect(Collectors.joining(" or "))
                         + "; pass the admin.json that 'rollcall-gateway init' wrote with --admin, or run"
-                        + " 'rollcall-gateway reset-admin-token'");
+                        + " 'rollcall-gateway reset-admin-token' on the gateway's host. On a node, 'status' and"
+                        + " 'node list' take --credentials DIR instead of a namespace");
     }
 
     private static AdminFile parse(Path path, byte[] content) throws IOException {

@@ -58,7 +58,8 @@ public final class MemberSupervisor {
             Function<ClusterView, JsonNode> viewFormat)
             throws IOException {
         if (!new MemberList(options.members()).admits(node.id())) {
-            throw new IllegalArgumentException("--members does not include this node, whose ID is " + node.id());
+            throw new IllegalArgumentException("--members does not include this node, whose ID is " + node.id()
+                    + "; if it replaces a member, start it on an empty volume with a join token for that member's ID");
         }
         this.node = node;
         this.recipe = recipe;

@@ -136,7 +136,7 @@ class DestructiveCommandsIT {
 
             assertThat(terminal.exitCode()).as("%s", terminal.lines()).isEqualTo(exitCode);
             terminal.awaitText(text.replace("NAMESPACE", cluster.name));
-            assertThat(cluster.asAdministrator("status NAMESPACE").out().contains("1 active"))
+            assertThat(cluster.asAdministrator("status NAMESPACE").out().contains("1 of 1 ready"))
                     .isEqualTo(exitCode != 0);
         }
     }

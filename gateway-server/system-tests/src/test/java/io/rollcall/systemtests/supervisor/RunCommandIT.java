@@ -194,7 +194,7 @@ class RunCommandIT {
     void s1_mistakes_areRefusedBeforeTheNodeRegisters() throws Exception {
         member(1, "--", "no-such-server").assertExits(2, "cannot run no-such-server: not found");
         member(1, "--members=1,2").assertExits(2, "--position and --members require each other");
-        recovering(3, 0).assertExits(2, "--members does not include this node, whose ID is 3");
+        recovering(3, 0).assertExits(2, "--members does not include this node, whose ID is 3; if it replaces a member");
         new Run(1, List.of("--volume=" + dir.resolve("unmounted"))).assertExits(74, "create or mount it first");
         member(1, "--adopt").assertExits(1, "data is empty");
 

@@ -153,8 +153,8 @@ public record ClusterIssues(
         boolean hasDisks = cluster.state().bootstrap().hasDisks();
         if (hasDisks && cluster.health() == Health.DOWN) {
             return "do not reset the cluster, which would give up its data; replace a lost machine with an empty one that has the same node ID;"
-                    + " if a majority is lost, and the members use 'rollcall run', read 'rollcall volume recover --help',"
-                    + " which gives up the writes that the chosen member lacks";
+                    + " Galera needs nothing more; if another server under 'rollcall run' has lost its majority,"
+                    + " read 'rollcall volume recover --help', which gives up the writes that the chosen member lacks";
         } else if (reason == Reason.CLUSTER_RESET) {
             return "after a mistake, read 'rollcall volume recover --help', which keeps one member's data and gives up the others'";
         } else if (!ABSENCES.contains(reason)) {

@@ -199,11 +199,12 @@ final class ChainVerifier {
                         : "; retention deleted its records up to " + chain.deletedTo.seq() + ", as recorded in the log";
                 summaries.add(String.format(
                         Locale.ROOT,
-                        "Chain %s starts at record %d (%s) and has %,d records%s",
+                        "Chain %s starts at record %d (%s) and has %,d %s%s",
                         name,
                         chain.first.seq(),
                         chain.first.time(),
                         chain.records,
+                        chain.records == 1 ? "record" : "records",
                         deleted));
             }
             if (chain.warning != null) {

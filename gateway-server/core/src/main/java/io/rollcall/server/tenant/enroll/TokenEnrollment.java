@@ -163,7 +163,7 @@ record TokenEnrollment(
     private void requireUsable(JoinTokenRecord token, Attempt attempt) throws IOException, EnrollmentRefusedException {
         String name = "join token " + token.id();
         String remedy = "; create a new one with 'rollcall join-token create "
-                + token.namespace().name() + "'";
+                + token.namespace().name() + "', and add '--node-id ID' if this machine replaces a node";
         switch (token.state(clock.instant())) {
             case USABLE -> {}
             case EXPIRED ->
