@@ -194,7 +194,7 @@ class Gateway:
         self.process = subprocess.Popen(
             [
                 "java",
-                "-Xmx256m",
+                "-Xmx512m",  # The memory budget needs a share for the namespace of every long test.
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 f"@{GATEWAY}/jvm.options",
