@@ -26,7 +26,9 @@ class ClusterRoutesTest {
 
     @AfterAll
     static void stop() {
-        fixture.close();
+        if (fixture != null) { // It is null if etcd is missing.
+            fixture.close();
+        }
     }
 
     @Test

@@ -72,7 +72,9 @@ public abstract class GatewayConsoleTest {
 
     @AfterEach
     void stop() {
-        fixture.close();
+        if (fixture != null) { // It is null if etcd is missing.
+            fixture.close();
+        }
     }
 
     /** Restarts the gateway with the same files and store. */

@@ -69,7 +69,9 @@ class UnauthenticatedClientsTest {
 
     @AfterAll
     static void stop() {
-        fixture.close();
+        if (fixture != null) { // It is null if etcd is missing.
+            fixture.close();
+        }
     }
 
     /**

@@ -96,7 +96,7 @@ public final class EtcdProcess implements AutoCloseable {
 
         /** Sends a signal, such as {@code STOP} or {@code CONT}, to the member's process. */
         public void signal(String name) throws IOException, InterruptedException {
-            new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+            new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                     .inheritIO()
                     .start()
                     .waitFor();

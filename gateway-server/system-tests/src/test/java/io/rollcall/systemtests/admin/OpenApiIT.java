@@ -60,7 +60,9 @@ class OpenApiIT {
 
     @AfterAll
     static void stop() {
-        fixture.close();
+        if (fixture != null) { // It is null if etcd is missing.
+            fixture.close();
+        }
     }
 
     @Test

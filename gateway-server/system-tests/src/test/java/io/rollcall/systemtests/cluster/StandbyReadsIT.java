@@ -80,9 +80,11 @@ class StandbyReadsIT {
     @AfterEach
     void stop() throws IOException {
         etcdTraffic.release();
-        standby.close();
-        owner.close();
-        relay.close();
+        if (standby != null) { // It is null if etcd is missing.
+            standby.close();
+            owner.close();
+            relay.close();
+        }
     }
 
     @Test

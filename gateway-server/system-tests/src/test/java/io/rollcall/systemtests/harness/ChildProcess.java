@@ -169,7 +169,8 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     private void signal(String signal) throws IOException, InterruptedException {
-        int exit = new ProcessBuilder("kill", signal, Long.toString(process.pid()))
+        // A minimal system has kill only as a builtin of its shell.
+        int exit = new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid())
                 .inheritIO()
                 .start()
                 .waitFor();
