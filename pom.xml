@@ -600,6 +600,7 @@
               <configuration>
                 <compilerArgs combine.self="override">
                   <arg>-Xlint:all,-processing,-serial,-exports,-try,-path</arg>
+                  <arg>-XDstringConcat=inline</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
                 <proc>none</proc>
@@ -839,10 +840,10 @@
                 <includes>
                   <include>src/*/java/**/*.java</include>
                 </includes>
+                <!-- This step also sorts the imports and removes unused ones. -->
                 <palantirJavaFormat>
                   <version>2.81.0</version>
                 </palantirJavaFormat>
-                <removeUnusedImports/>
               </java>
             </configuration>
             <executions>
