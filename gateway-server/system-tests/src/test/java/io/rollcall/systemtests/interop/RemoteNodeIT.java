@@ -3,7 +3,6 @@ package io.rollcall.systemtests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.client.EpochFile;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -60,12 +59,13 @@ class RemoteNodeIT {
             TestNetwork.Host first = network.add();
             TestNetwork.Host second = network.add();
             Path volume = Files.createDirectory(dir.resolve("volume"));
+            Path state = volume.resolve("rollcall-state");
             String target = network.balancerAddress() + ":" + gateway.port();
 
             for (String address : List.of(target, "nowhere.invalid")) {
                 try (ChildProcess member = run(first, gateway, volume, address)) {
                     member.awaitText("serving at " + first.address());
-                    await().until(EpochFile.in(volume)::hasBeenReady);
+                    await().untilAsserted(() -> assertThat(state).content().contains("MEMBER"));
                     assertThat(member.terminate()).isZero();
                 }
             }
@@ -76,7 +76,7 @@ class RemoteNodeIT {
                 member.awaitText("serving at " + second.address());
                 assertThat(member.terminate()).isZero();
             }
-            assertThat(volume.resolve("rollcall-state")).content().contains("\"host\":\"" + second.address() + "\"");
+            assertThat(state).content().contains("\"host\":\"" + second.address() + "\"");
         }
     }
 
