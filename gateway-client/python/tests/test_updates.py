@@ -116,6 +116,7 @@ class UpdateTest(GatewayCase):
                 self.assertEqual(1, updates())
                 gateway.state = {**gateway.state, **restored}
                 eventually(lambda updates=updates: updates() == 2, "the second update")
+                session.close()
 
     def test_a_refusal_does_not_discard_a_newer_value(self):
         def refuse(send):

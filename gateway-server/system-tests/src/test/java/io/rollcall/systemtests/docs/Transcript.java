@@ -59,7 +59,8 @@ final class Transcript implements AutoCloseable {
                         "ROLLCALL_TARGET",
                         gateway.awaitLine(READY).substring(READY.length()).split(",", 2)[0]);
             } else if (expected.get(expected.size() - 1).contains("Ctrl-C")) {
-                keepRunning(command, expected);
+                // The examples run too briefly to benefit from the optimizing compiler.
+                keepRunning(command.replaceFirst("^java ", "$0-XX:TieredStopAtLevel=1 -XX:+UseSerialGC "), expected);
             } else {
                 // Retry the command until its output matches, because the demo nodes register in the background.
                 await().untilAsserted(
