@@ -43,6 +43,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Tag;
@@ -95,9 +96,13 @@ class EnrollmentFloodIT {
             Instant end = Instant.now().plus(DURATION);
             Multiset<String> results = ConcurrentHashMultiset.create();
             List<Future<?>> floods = new ArrayList<>();
+            // Several threads repeat each request, so that even a slow machine exceeds the rate limit of an identity.
+            List<Callable<String>> requests = IntStream.range(0, 8)
+                    .mapToObj(i -> request(i % 4, gateway, attacker, victim))
+                    .toList();
             for (int i = 0; i <= THREADS; i++) {
                 Callable<String> request =
-                        i == THREADS ? () -> reportInventedVersion(outdated) : request(i, gateway, attacker, victim);
+                        i == THREADS ? () -> reportInventedVersion(outdated) : requests.get(i % requests.size());
                 floods.add(threads.submit(() -> {
                     for (int count = 0;
                             count < MAX_REQUESTS_PER_THREAD && Instant.now().isBefore(end);
@@ -206,13 +211,12 @@ class EnrollmentFloodIT {
     }
 
     /** Returns one of four kinds of requests. They are signed in advance where possible, to spare the test's CPU. */
-    private static Callable<String> request(int thread, RunningGateway gateway, JoinToken attacker, String victim) {
+    private static Callable<String> request(int kind, RunningGateway gateway, JoinToken attacker, String victim) {
         JoinToken.Secret secret = attacker.secret().orElseThrow();
-        Map<String, String> proof =
-                Map.of("id", secret.id(), "secret", secret.value(), "identity", "node/" + (100_000 + thread % 8));
-        EnrollmentClient key = new EnrollmentClient(thread % 4 == 1 ? victim : attacker.namespace());
+        Map<String, String> proof = Map.of("id", secret.id(), "secret", secret.value(), "identity", "node/100000");
+        EnrollmentClient key = new EnrollmentClient(kind == 1 ? victim : attacker.namespace());
         String signed = key.sign("join_token", proof, Instant.now());
-        return switch (thread % 4) {
+        return switch (kind) {
             case 0 -> handshakes(gateway);
             case 1, 2 -> () -> result(key.post(gateway, signed));
             default ->
