@@ -122,13 +122,21 @@ class DevCerts:
         self.directory = Path(tempfile.mkdtemp(prefix="rollcall-python"))
         atexit.register(shutil.rmtree, self.directory)
         self.certs = self.directory / "certs"
-        self.issue(*namespaces)
+        self._issue(self.certs, *namespaces)
 
-    def issue(self, *namespaces: str) -> None:
-        """Creates any certificates, keys and tokens that are missing for the given namespaces."""
+    @staticmethod
+    def _issue(certs: Path, *namespaces: str) -> None:
         options = [f"--namespace={name}:0-3" for name in namespaces]
-        command = [str(ROOT / "scripts" / "dev-certs"), str(self.certs), *options]
+        command = [str(ROOT / "scripts" / "dev-certs"), str(certs), *options]
         subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+
+    def reissue(self, node_id: int, namespace: str) -> Path:
+        """Returns a directory with a new key, certificate and token for a node, from the same issuers."""
+        # In the shared directory, dev-certs would first verify the credentials of every other test.
+        certs = Path(tempfile.mkdtemp(dir=self.directory))
+        shutil.copytree(self.certs / ".issuer" / namespace, certs / ".issuer" / namespace)
+        self._issue(certs, namespace)
+        return certs / namespace / f"node-{node_id}"
 
     def node(self, node_id: int, namespace: str = "alpha") -> Path:
         return self.certs / namespace / f"node-{node_id}"

@@ -108,12 +108,10 @@ class OutageTest(GatewayCase):
         directory = self.files.copy_of_node(1, "renewed", self.namespace)
         client = self.client_of(directory, relay.target)
         session = client.register("10.0.0.1", 5000, listener=self.listener)
-        for name in ("cert.pem", "key.pem", "token.jwt"):
-            (self.node(1) / name).unlink()
-        self.files.issue(self.namespace)
+        renewed = self.files.reissue(1, self.namespace)
         before = relay.accepted
         for name in ("key.pem", "cert.pem", "token.jwt"):
-            shutil.copy(self.node(1) / name, directory / "new")
+            shutil.copy(renewed / name, directory / "new")
             os.replace(directory / "new", directory / name)
         eventually(lambda: relay.accepted > before, "a connection with the new certificate", SOON)
         await_heartbeats(session, 1)
