@@ -196,8 +196,6 @@ public final class ROLLCALL_PING extends Discovery {
             PingData coordinator = findCoordinator(Membership.jgroupsNodes(start.members()), wait);
             if (coordinator != null) {
                 current.actOn(start);
-                // If another member has named the coordinator, the coordinator still needs this node's address.
-                sendRequest(coordinator.getPhysicalAddr(), null, true);
                 return result.addResponse(coordinator, true);
             }
             if (System.nanoTime() - lastWarning > WARNING_INTERVAL_NANOS) {
@@ -214,11 +212,23 @@ public final class ROLLCALL_PING extends Discovery {
         throw new InterruptedException();
     }
 
+    /**
+     * Returns the coordinator only if it has replied itself, and therefore knows this node's address. Otherwise it can
+     * lose track of the connection when it admits the node ({@code BaseServer.retainAll} in JGroups 5.5.7).
+     */
     private @Nullable PingData findCoordinator(List<Node> nodes, long waitMillis) {
         Responses responses = new Responses(true);
         addResponse(responses);
         sendRequests(nodes, null, true);
-        responses.waitFor(waitMillis);
+        if (!responses.waitFor(waitMillis) && !responses.isEmpty()) {
+            // The replies name the coordinator even if the gateway no longer lists it.
+            for (PingData member : responses) {
+                if (member.isServer() && member.getPhysicalAddr() != null) {
+                    sendRequest(member.getPhysicalAddr(), null, true);
+                }
+            }
+            responses.waitFor(waitMillis);
+        }
         responses.done();
         weedOutCompletedDiscoveryResponses();
         for (PingData response : responses) {
@@ -239,8 +249,8 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Tells the sender who the coordinator is, because the gateway may no longer list the coordinator. A sender in the
-     * view needs this too: if the reply to its join request was lost, it is still searching.
+     * Sends the coordinator's address as that of an ordinary member, so that the sender asks it directly. A sender in
+     * the view needs this too: if the reply to its join request was lost, it is still searching.
      */
     @Override
     public void discoveryRequestReceived(Address sender, String name, PhysicalAddress address) {
@@ -248,7 +258,7 @@ public final class ROLLCALL_PING extends Discovery {
         if (currentView != null && !is_coord && !sender.equals(currentView.getCoord())) {
             Address coordinator = currentView.getCoord();
             sendDiscoveryResponse(
-                    coordinator, physicalAddressOf(coordinator), NameCache.get(coordinator), sender, true);
+                    coordinator, physicalAddressOf(coordinator), NameCache.get(coordinator), sender, false);
         }
     }
 

@@ -78,16 +78,25 @@ class JGroupsIT extends InMemoryScenarios {
         relay.redirect(CLOSED_PORT);
         await().until(() -> operator.nodes().nodes().size() == 1);
 
-        // Drop the discovery requests to the coordinator, so that it admits the node without knowing where to reply.
         Object address =
                 coordinator.channel.down(new Event(Event.GET_PHYSICAL_ADDRESS, coordinator.channel.getAddress()));
         Filter requests = new Filter(message -> address.equals(message.getDest()));
         ChannelMember third = member(settings(3), "");
         third.channel.getProtocolStack().insertProtocol(requests, ProtocolStack.Position.BELOW, ROLLCALL_PING.class);
+        Filter replies = new Filter(
+                message -> message.getDest() != null && message.getDest().equals(third.channel.getAddress()));
+        coordinator.channel.getProtocolStack().insertProtocol(replies, ProtocolStack.Position.BELOW, GMS.class);
         Future<ChannelMember> connecting = inBackground(third::connect);
-        await().until(() -> second.channel.getView().size() == 3);
-        assertThat(requests.dropped).hasPositiveValue();
+
+        await().until(() -> requests.dropped.get() >= 3);
+        assertThat(coordinator.memberCount())
+                .as("the members while the coordinator lacks the node's address")
+                .isEqualTo(2);
         requests.isDropping = false;
+
+        // The reply to the join request is lost, so the node must find the coordinator again while it is in the view.
+        await().until(() -> replies.dropped.get() > 0 && second.memberCount() == 3);
+        replies.isDropping = false;
 
         assertOneCluster(List.of(coordinator, second, result(connecting)));
         coordinator.serve();
