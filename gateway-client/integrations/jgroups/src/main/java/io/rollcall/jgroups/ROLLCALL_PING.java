@@ -212,10 +212,6 @@ public final class ROLLCALL_PING extends Discovery {
         throw new InterruptedException();
     }
 
-    /**
-     * Returns the coordinator only if it has replied itself, and therefore knows this node's address. Otherwise it can
-     * lose track of the connection when it admits the node ({@code BaseServer.retainAll} in JGroups 5.5.7).
-     */
     private @Nullable PingData findCoordinator(List<Node> nodes, long waitMillis) {
         Responses responses = new Responses(true);
         addResponse(responses);
@@ -239,6 +235,18 @@ public final class ROLLCALL_PING extends Discovery {
         return null;
     }
 
+    /**
+     * Accepts a coordinator only if it has replied itself, and therefore knows this node's address. Otherwise it can
+     * lose track of the connection when it admits the node ({@code BaseServer.retainAll} in JGroups 5.5.7).
+     */
+    @Override
+    protected void handleDiscoveryResponse(@Nullable PingData response, Address sender) {
+        if (response != null && !sender.equals(response.getAddress())) {
+            response.coord(false);
+        }
+        super.handleDiscoveryResponse(response, sender);
+    }
+
     /** Serves merges and address lookups from the latest known list, so it neither blocks nor needs the gateway. */
     @Override
     protected void findMembers(@Nullable List<Address> members, boolean isInitial, Responses responses) {
@@ -249,8 +257,8 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Sends the coordinator's address as that of an ordinary member, so that the sender asks it directly. A sender in
-     * the view needs this too: if the reply to its join request was lost, it is still searching.
+     * Tells the sender who the coordinator is, because the gateway may no longer list the coordinator. A sender in the
+     * view needs this too: if the reply to its join request was lost, it is still searching.
      */
     @Override
     public void discoveryRequestReceived(Address sender, String name, PhysicalAddress address) {
@@ -258,7 +266,7 @@ public final class ROLLCALL_PING extends Discovery {
         if (currentView != null && !is_coord && !sender.equals(currentView.getCoord())) {
             Address coordinator = currentView.getCoord();
             sendDiscoveryResponse(
-                    coordinator, physicalAddressOf(coordinator), NameCache.get(coordinator), sender, false);
+                    coordinator, physicalAddressOf(coordinator), NameCache.get(coordinator), sender, true);
         }
     }
 

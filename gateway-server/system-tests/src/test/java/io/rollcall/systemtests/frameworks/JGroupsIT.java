@@ -22,6 +22,8 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JGroupsIT extends InMemoryScenarios {
 
@@ -69,12 +71,13 @@ class JGroupsIT extends InMemoryScenarios {
         assertOneCluster(List.of(coordinator, result(connecting)));
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"", "return_entire_cache=\"true\""})
     @Tag("long")
-    void aNodeJoins_althoughTheGatewayNoLongerListsTheCoordinator() throws Exception {
+    void aNodeJoins_althoughTheGatewayNoLongerListsTheCoordinator(String attributes) throws Exception {
         Relay relay = closedAfterTest(new Relay(gateway.port()));
-        ChannelMember coordinator = member(through(relay, 1), "").connect();
-        ChannelMember second = member(settings(2), "").connect();
+        ChannelMember coordinator = member(through(relay, 1), attributes).connect();
+        ChannelMember second = member(settings(2), attributes).connect();
         relay.redirect(CLOSED_PORT);
         await().until(() -> operator.nodes().nodes().size() == 1);
 
@@ -88,7 +91,7 @@ class JGroupsIT extends InMemoryScenarios {
         coordinator.channel.getProtocolStack().insertProtocol(replies, ProtocolStack.Position.BELOW, GMS.class);
         Future<ChannelMember> connecting = inBackground(third::connect);
 
-        await().until(() -> requests.dropped.get() >= 3);
+        await().until(() -> requests.dropped.get() >= 3 || coordinator.memberCount() > 2);
         assertThat(coordinator.memberCount())
                 .as("the members while the coordinator lacks the node's address")
                 .isEqualTo(2);
