@@ -9,7 +9,6 @@ import io.rollcall.process.SupervisorStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -226,7 +225,9 @@ class MemberSimulationTest {
         member.data = null;
         if (isWholeVolume) {
             member.unmountedState = member.state;
+            member.unmountedCa = member.ca;
             member.state = VolumeState.EMPTY;
+            member.ca = "";
         }
     }
 
@@ -253,7 +254,10 @@ class MemberSimulationTest {
         if (member.unmountedData != null) {
             cluster.stop(member);
             member.data = member.unmountedData;
-            member.state = Objects.requireNonNullElse(member.unmountedState, member.state);
+            if (member.unmountedState != null) {
+                member.state = member.unmountedState;
+                member.ca = member.unmountedCa;
+            }
             member.unmountedData = null;
             member.unmountedState = null;
         } else if (member.refusal != null) {

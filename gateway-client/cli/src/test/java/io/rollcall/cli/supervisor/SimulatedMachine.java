@@ -20,6 +20,7 @@ final class SimulatedMachine {
     String ca = "";
 
     VolumeState unmountedState;
+    String unmountedCa;
     boolean isConnected = true;
     boolean isKeyReplaced;
 
