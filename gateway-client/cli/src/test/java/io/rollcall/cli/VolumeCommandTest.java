@@ -20,11 +20,10 @@ class VolumeCommandTest {
     @CsvSource({
         "recover, missing, No such file or directory",
         "rejoin, missing, No such file or directory",
-        "rejoin, file/volume, Not a directory"
+        "rejoin, LONG, File name too long"
     })
-    void anUnusableVolume_isReportedWithoutClassNames(String command, String path, String reason) throws IOException {
-        Files.createFile(dir.resolve("file"));
-        Path volume = dir.resolve(path);
+    void anUnusableVolume_isReportedWithoutClassNames(String command, String path, String reason) {
+        Path volume = dir.resolve(path.replace("LONG", "v".repeat(300)));
 
         assertThat(errorOf(command, volume, ExitCode.WRITE_FAILED))
                 .isEqualTo("rollcall: cannot use the volume: " + volume + ": " + reason);
