@@ -1,8 +1,8 @@
 package io.rollcall.server.admin;
 
+import static io.rollcall.server.admin.Waiting.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.javalin.Javalin;
 import io.rollcall.net.Network;

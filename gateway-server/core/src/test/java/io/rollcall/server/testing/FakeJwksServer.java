@@ -16,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import org.awaitility.Awaitility;
 
 /** An HTTPS server that responds with either a JSON Web Key Set (JWKS) or an error status, as set by the test. */
 public final class FakeJwksServer implements AutoCloseable {
@@ -94,7 +93,7 @@ public final class FakeJwksServer implements AutoCloseable {
      */
     public void awaitFetches(int count) {
         int target = completedFetches.get() + count + 1;
-        Awaitility.await().until(() -> completedFetches.get() >= target);
+        Eventually.await().until(() -> completedFetches.get() >= target);
     }
 
     @Override

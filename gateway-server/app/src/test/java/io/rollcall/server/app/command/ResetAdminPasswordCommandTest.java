@@ -1,9 +1,9 @@
 package io.rollcall.server.app.command;
 
 import static io.rollcall.server.app.command.CommandResult.run;
+import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rollcall.server.admin.accounts.PasswordReset;

@@ -1,8 +1,8 @@
 package io.rollcall.server.access.token;
 
+import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.error.Refusal;

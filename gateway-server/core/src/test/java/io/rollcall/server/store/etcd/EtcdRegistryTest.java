@@ -1,8 +1,8 @@
 package io.rollcall.server.store.etcd;
 
+import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
