@@ -79,7 +79,11 @@ public final class NodePort implements AutoCloseable {
                 config.get(Setting.MAX_HEADER_SIZE));
         RefusalThrottle refusals = new RefusalThrottle(NodePort::tenant, ticker, base.threads().timers);
         sockets = SocketTracker.forNodes(
-                config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), audit.access(), ticker);
+                EventLoops.DEFAULT_COUNT,
+                config.get(Setting.MAX_CONNECTIONS),
+                config.balancersOf("node"),
+                audit.access(),
+                ticker);
         metrics.addHandshakeMetrics(sockets);
         try {
             ConnectionIdentifier identifier = new ConnectionIdentifier(access.authenticator(), sockets::gracefulClose);

@@ -62,6 +62,9 @@ import org.jspecify.annotations.Nullable;
  * then passes the calls to a service that the test provides.
  */
 public final class TestNodePort implements AutoCloseable {
+    /** The number of event loops. It is the same on every machine, because some tests open many sockets per loop. */
+    public static final int LOOPS = 2;
+
     public final TokenCache tokens = new TokenCache();
     /** The number of connections that completed the TLS handshake, whether or not the client was authenticated. */
     public final AtomicInteger connections = new AtomicInteger();
@@ -122,7 +125,7 @@ public final class TestNodePort implements AutoCloseable {
                 ProtoReflectionServiceV1.newInstance().bindService());
         permissions.requireAll(services);
         sockets = SocketTracker.forNodes(
-                config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), listener, System::nanoTime);
+                LOOPS, config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), listener, System::nanoTime);
         ConnectionIdentifier identifier = new ConnectionIdentifier(authenticator, sockets::gracefulClose);
         endpoint = new GrpcEndpoint(
                         config.settings().with(Setting.PORT, 0),

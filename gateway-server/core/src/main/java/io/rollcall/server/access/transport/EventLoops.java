@@ -28,6 +28,12 @@ import java.util.concurrent.TimeUnit;
  * epoll transport if it is available. This class is thread-safe.
  */
 public final class EventLoops implements AutoCloseable {
+    /**
+     * One loop per core is enough, because the loops never block. Netty's default of two per core would be less
+     * efficient, because each loop would have less work to do each time it wakes up.
+     */
+    public static final int DEFAULT_COUNT = Runtime.getRuntime().availableProcessors();
+
     private final String name;
     private final EventLoopGroup acceptor;
     private final EventLoopGroup workers;
@@ -37,15 +43,15 @@ public final class EventLoops implements AutoCloseable {
     /** An event loop with the queue of its handshakes. */
     record Worker(EventLoop loop, HandshakeQueue handshakes) {}
 
-    /** @param name the prefix of the threads' names, to which {@code -accept} and {@code -net} are appended */
-    EventLoops(String name) {
+    /**
+     * @param name the prefix of the threads' names, to which {@code -accept} and {@code -net} are appended
+     * @param count the number of event loops that serve connections
+     */
+    EventLoops(String name, int count) {
         this.name = name;
         IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name + "-accept", true), io);
-        // One loop per core is enough, because the loops never block. Netty's default of two per core would be less
-        // efficient, because each loop would have less work to do each time it wakes up.
-        int cores = Runtime.getRuntime().availableProcessors();
-        workers = new MultiThreadIoEventLoopGroup(cores, new DefaultThreadFactory(name + "-net", true), io) {
+        workers = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name + "-net", true), io) {
             /** Netty calls this method for each accepted socket. Registration makes gRPC set up TLS and HTTP/2. */
             @Override
             public ChannelFuture register(Channel socket) {

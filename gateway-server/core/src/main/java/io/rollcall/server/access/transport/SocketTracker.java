@@ -77,16 +77,17 @@ public final class SocketTracker implements AutoCloseable {
     /**
      * Creates the tracker of the node port.
      *
+     * @param loops the number of event loops
      * @param maxConnections the maximum number of open connections, including those still in the handshake
      * @param loadBalancers the networks of load balancers, whose connections must begin with a PROXY protocol header
      * @param listener the listener for connections over the limit and for failed handshakes
      * @param ticker the monotonic clock, used to rate-limit logging
      */
     public static SocketTracker forNodes(
-            int maxConnections, List<Network> loadBalancers, IdentityListener listener, Ticker ticker) {
+            int loops, int maxConnections, List<Network> loadBalancers, IdentityListener listener, Ticker ticker) {
         HandshakeFailureReporter failures = new HandshakeFailureReporter("", listener, ticker);
         return new SocketTracker(
-                "node port", maxConnections, loadBalancers, listener, failures, new EventLoops("gateway"));
+                "node port", maxConnections, loadBalancers, listener, failures, new EventLoops("gateway", loops));
     }
 
     /**
@@ -95,8 +96,8 @@ public final class SocketTracker implements AutoCloseable {
      */
     public static SocketTracker forPeers(IdentityListener listener, Ticker ticker) {
         HandshakeFailureReporter failures = new HandshakeFailureReporter("peer port: ", listener, ticker);
-        return new SocketTracker(
-                "peer port", MAX_PEER_CONNECTIONS, List.of(), listener, failures, new EventLoops("gateway-peer"));
+        EventLoops loops = new EventLoops("gateway-peer", EventLoops.DEFAULT_COUNT);
+        return new SocketTracker("peer port", MAX_PEER_CONNECTIONS, List.of(), listener, failures, loops);
     }
 
     public EventLoops eventLoops() {

@@ -12,7 +12,7 @@ class EventLoopsTest {
 
     @Test
     void t4_oneCongestedLoop_isABacklog_untilItsHandshakesCanStart() {
-        try (EventLoops loops = new EventLoops("test")) {
+        try (EventLoops loops = new EventLoops("test", 2)) {
             EventLoops.Worker worker = loops.nextWorker();
             assertThat(loops.hasHandshakeBacklog()).isFalse();
 

@@ -56,7 +56,7 @@ class GrpcEndpointTest {
                         .with(Setting.TLS_KEY_FILE, key),
                 Duration.ZERO,
                 new ClientTrustManager(TestTrustPolicies.of(config, new TestClock(NOW)), clock),
-                SocketTracker.forNodes(100, List.of(), new NoopIdentityListener(), System::nanoTime),
+                SocketTracker.forNodes(1, 100, List.of(), new NoopIdentityListener(), System::nanoTime),
                 new ServerTransportFilter() {},
                 List.of(),
                 List.of(),

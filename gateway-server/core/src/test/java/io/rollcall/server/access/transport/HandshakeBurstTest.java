@@ -1,6 +1,7 @@
 package io.rollcall.server.access.transport;
 
 import static io.rollcall.server.testing.Eventually.await;
+import static io.rollcall.server.testing.TestNodePort.LOOPS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.condition.OS;
 class HandshakeBurstTest extends EndpointTestBase {
     private static final String ATTACKER = "127.0.0.2";
     private static final String BYSTANDER = "127.0.0.1";
-    private static final int LOOPS = Runtime.getRuntime().availableProcessors();
     private static final int BURST_PER_LOOP = 100;
 
     /** Makes each failed handshake as expensive as a real one, so that few of them fit into a slice. */
