@@ -116,7 +116,9 @@ class FaultTest(GatewayCase):
             self.assert_fails(TRANSIENT, "did not respond in time", target=target, timeout=1)
 
     def test_unresolvable_host_is_transient(self):
-        self.assert_fails(TRANSIENT, "the host name nowhere.invalid cannot be resolved", target="nowhere.invalid:8090")
+        # A label has at most 63 characters, so the resolver refuses this name without a DNS query.
+        host = "x" * 64 + ".invalid"
+        self.assert_fails(TRANSIENT, f"the host name {host} cannot be resolved", target=f"{host}:8090")
 
     def test_token_of_another_node_is_permanent(self):
         shutil.copy(self.node(2) / "token.jwt", self.token)

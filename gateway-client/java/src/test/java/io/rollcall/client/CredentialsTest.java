@@ -552,7 +552,9 @@ class CredentialsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gateway_1.invalid:8090", "gateway.invalid.1a:8090"})
-    void hostName_thatJavaNetUriRejects_isLookedUp(String target) {
+    void hostName_thatJavaNetUriRejects_isLookedUp(String suffix) {
+        // A label has at most 63 characters, so the resolver refuses this name without a DNS query.
+        String target = "x".repeat(64) + "." + suffix;
         try (GatewayClient client = GatewayClient.builder()
                 .target(target)
                 .credentials(NodeCredentials.fromDirectory(directory))

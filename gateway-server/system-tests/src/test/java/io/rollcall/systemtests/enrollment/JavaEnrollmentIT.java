@@ -110,8 +110,9 @@ class JavaEnrollmentIT {
                     .hasMessageNotContainingAny("firewall", "--enroll-address")
                     .matches(e -> ((EnrollmentException) e).isTransient());
         }
-        assertThatThrownBy(() -> enrollAt("localhost:1,0.0.0.0:1,127.0.0.1:1", token, brief))
-                .hasMessageStartingWith("cannot reach gateway 0.0.0.0:1")
+        // The kernel refuses a TCP connection to a multicast address, so no packet leaves this machine.
+        assertThatThrownBy(() -> enrollAt("localhost:1,224.0.0.1:1,127.0.0.1:1", token, brief))
+                .hasMessageStartingWith("cannot reach gateway 224.0.0.1:1")
                 .hasMessageContaining("firewall");
 
         JoinToken ofAnotherGateway = new JoinToken(token.addresses(), namespace, "A".repeat(43), token.secret());

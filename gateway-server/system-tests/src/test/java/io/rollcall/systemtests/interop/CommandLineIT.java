@@ -485,10 +485,12 @@ class CommandLineIT {
                 .contains("gateway 127.0.0.1:1: ", "refused");
         assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", "127.0.0.1:1"))
                 .contains("FAIL  connection: 127.0.0.1:1");
-        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "node", "list", "--target", "nowhere.invalid"))
-                .contains("nowhere.invalid");
-        assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", "nowhere.invalid"))
-                .contains("FAIL  DNS: nowhere.invalid");
+        // A label has at most 63 characters, so the resolver refuses this name without a DNS query.
+        String unresolvable = "x".repeat(64) + ".invalid";
+        assertThat(runForOutput(EXIT_UNREACHABLE, valid, "node", "list", "--target", unresolvable))
+                .contains(unresolvable);
+        assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", unresolvable))
+                .contains("FAIL  DNS: " + unresolvable);
         assertThat(runForOutput(EXIT_USAGE, valid, "node", "list", "--tarbet", "x"))
                 .contains("--tarbet", "--help");
         assertThat(runForOutput(EXIT_USAGE, valid, "register", "--address=:5000", "--node-id", "5"))
