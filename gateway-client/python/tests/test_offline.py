@@ -109,9 +109,16 @@ class CredentialsTest(unittest.TestCase):
             key = openssl("x509", "-noout", "-pubkey", text=certificate.pem)
             self.assertEqual(base64.b64decode(key.split("-----")[2]), certificate.public_key_info)
 
-    def test_the_local_address_follows_the_route_to_the_gateway_or_its_proxy(self):
+    def test_the_local_address_follows_the_route_to_the_gateway(self):
+        try:
+            socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+        except OSError:
+            self.skipTest("this machine has no IPv6 loopback address (::1)")
         with GatewayClient("[::1]:1", self.directory) as client:
             self.assertEqual("::1", client.local_address())
+
+    def test_the_local_address_follows_the_route_to_the_proxy(self):
+        with GatewayClient("[::1]:1", self.directory) as client:
             with mock.patch.dict(os.environ, grpc_proxy="http://localhost:1", no_grpc_proxy=""):
                 self.assertEqual("127.0.0.1", client.local_address())
 

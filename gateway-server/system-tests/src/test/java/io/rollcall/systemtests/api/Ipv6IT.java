@@ -2,6 +2,7 @@ package io.rollcall.systemtests.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -23,13 +24,17 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeRequest;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +43,13 @@ import org.junit.jupiter.api.io.TempDir;
  * brackets if a port follows, and without brackets otherwise.
  */
 class Ipv6IT {
+    @BeforeEach
+    void requireIpv6() throws IOException {
+        assumeTrue(
+                NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null,
+                "this machine has no IPv6 loopback address (::1)");
+    }
+
     @Test
     void everyReportedAddress_isUsableAsWritten(@TempDir Path dir) throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, "--host", "[0:0::1]");
