@@ -177,7 +177,9 @@ final class HandshakeFailureReporter {
     private static boolean isReset(Throwable throwable) {
         String message = String.valueOf(throwable.getMessage());
         return message.contains("Connection closed while SSL/TLS handshake was in progress")
-                || message.contains("Connection reset");
+                || message.contains("Connection reset")
+                // The epoll transport describes ECONNRESET in the language of the process's locale.
+                || message.contains("error(-104)");
     }
 
     private static HandshakeFailure timeout(String address, boolean receivedData) {

@@ -72,6 +72,8 @@ class HandshakeFailureReporterTest {
                 Arguments.of(new ClosedChannelException(), "CLOSED"),
                 Arguments.of(
                         new IOException("recvAddress(..) failed with error(-104): Connection reset by peer"), "CLOSED"),
+                Arguments.of(new IOException("recvAddress(..) failed with error(-104): (translated)"), "CLOSED"),
+                Arguments.of(new IOException("Connection reset"), "CLOSED"),
                 Arguments.of(new IllegalStateException("x"), "OTHER"));
     }
 
