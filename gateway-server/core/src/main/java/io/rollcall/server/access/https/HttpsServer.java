@@ -10,6 +10,8 @@ import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.threads.OutOfMemory;
 import java.io.IOException;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpVersion;
@@ -90,11 +92,22 @@ public record HttpsServer(
      * @param thrown the exception from Jetty or Javalin, which wraps the operating system's error
      */
     public IOException cannotListen(String serverName, String option, Exception thrown) {
-        Throwable cause = Throwables.getRootCause(thrown);
         return new IOException(
-                serverName + " cannot listen on " + HostPort.text(host, port) + " (" + cause.getMessage()
+                serverName + " cannot listen on " + HostPort.text(host, port) + " (" + describeBindFailure(thrown)
                         + "); choose another address with --host and " + option,
                 thrown);
+    }
+
+    /** The JDK's exceptions for an unusable address have no message. */
+    static String describeBindFailure(Exception thrown) {
+        Throwable cause = Throwables.getRootCause(thrown);
+        if (cause instanceof UnsupportedAddressTypeException) {
+            return "IPv6 is not available";
+        }
+        if (cause instanceof UnresolvedAddressException) {
+            return "the host name cannot be resolved";
+        }
+        return String.valueOf(cause.getMessage());
     }
 
     /**
