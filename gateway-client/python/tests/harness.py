@@ -44,6 +44,16 @@ _OUTPUT = "gateway-output"
 _ADMIN_TOKEN = f"rollcall_{secrets.token_urlsafe(32)}"
 
 
+def _ignore_developer_settings() -> None:
+    """Keeps the developer's credentials and JVM options from the tests, and from the programs that they start."""
+    for name in set(os.environ) - {"ROLLCALL_ALL", "ROLLCALL_SKIP_BUILD"}:
+        if re.fullmatch("ROLLCALL_.*|JAVA_OPTS|JAVA_TOOL_OPTIONS|(JDK)?_JAVA_OPTIONS", name):
+            del os.environ[name]
+
+
+_ignore_developer_settings()
+
+
 def long_form(test):
     """Marks a test that runs only under scripts/test --all. Other runs omit the test without reporting a skip."""
     return test if LONG else None
