@@ -1,6 +1,7 @@
 """Tests enrollment at servers that are hostile, broken or have another time. test_enrollment uses a real gateway."""
 
 import contextlib
+import errno
 import os
 import pickle
 import socket
@@ -142,6 +143,19 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.server.respond = lambda handler: respond(handler, b" ", 0.01)
         with mock.patch("rollcall._enrollment.MAX_REQUEST_TIMEOUT", 0.2):
             self.assertTrue(self.assert_fails("did not respond in time", timeout=0).is_transient)
+
+    def test_missing_ipv6_does_not_hide_the_error_of_the_ipv4_address(self):
+        entries = socket.getaddrinfo("127.0.0.1", 1, type=socket.SOCK_STREAM) * 2
+        for unusable in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.ENETUNREACH):
+            no_ipv6, refused = OSError(unusable, "no IPv6"), OSError(errno.ECONNREFUSED, "refused")
+            for failures, reported in (
+                ([refused, no_ipv6], "refused"),
+                ([no_ipv6, refused], "refused"),
+                ([no_ipv6, no_ipv6], "no IPv6"),
+            ):
+                with self.subTest(failures), mock.patch("socket.getaddrinfo", return_value=entries):
+                    with mock.patch("rollcall._https._connect_to_ip", side_effect=failures):
+                        self.assert_fails(f"is unreachable: {reported}", timeout=0)
 
     def test_a_name_lookup_that_hangs_is_abandoned(self):
         released, finished = threading.Event(), threading.Event()

@@ -129,14 +129,18 @@ def look_up(target: str, deadline: Deadline) -> List[Any]:
 def _connect(target: str, deadline: Deadline) -> socket.socket:
     """Connects to the first of the host's IP addresses that responds within its share of the deadline."""
     entries = look_up(target, deadline)
+    failure: Optional[OSError] = None
     while True:
         share = deadline.share(len(entries))
         family, *_, ip = entries.pop(0)
         try:
             return _connect_to_ip(family, ip, share)
-        except OSError:
+        except OSError as e:
+            # A machine without IPv6 tries the IPv6 addresses last. Their errors must not hide the actual cause.
+            if failure is None or e.errno not in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.ENETUNREACH):
+                failure = e
             if not entries:
-                raise
+                raise failure from None
 
 
 def _connect_to_ip(family: int, ip: Any, deadline: Deadline) -> socket.socket:
