@@ -11,9 +11,11 @@ keys() { ctl get --prefix --keys-only ''; }
 
 # The convention repeats the cluster ID, so the voters are part of the identity. They must also be the current machines.
 identity() {
+  local list
   ctl endpoint status --write-out=fields | grep ClusterID
-  ctl member list | cut -d , -f 1,4,6 | sort
-  [[ $(ctl member list) == *"$scheme://$HOST:2380"* ]]
+  list=$(ctl member list)
+  cut -d , -f 1,4,6 <<<"$list" | sort
+  [[ $list == *"$scheme://$HOST:$((${PORT:-2379} + 1))"* ]]
 }
 
 replicate() { curl --http1.1 -fsS --noproxy '*' --cacert "$tls/ca.pem" ${1:+--cert "$1"} "https://$HOST:2380/members"; }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.TestNetwork;
+import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,9 +79,22 @@ final class Machine {
         return environment.get("HOST");
     }
 
+    int port() {
+        return Integer.parseInt(environment.getOrDefault("PORT", Integer.toString(server.port)));
+    }
+
+    /** Avoids the default ports, which another program may occupy on loopback. etcd also needs the following port. */
+    void useReservedPorts() {
+        int port = TestPorts.reserve();
+        for (int next = TestPorts.reserve(); next != port + 1; next = TestPorts.reserve()) {
+            port = next;
+        }
+        environment.put("PORT", Integer.toString(port));
+    }
+
     void start(String... options) throws IOException {
         String members = " --members " + environment.getOrDefault("MEMBERS", "1,2,3") + " ";
-        environment.put("ADDRESS", environment.getOrDefault("ADVERTISED", address() + ":" + server.port));
+        environment.put("ADDRESS", environment.getOrDefault("ADVERTISED", address() + ":" + port()));
         environment.put("OPTIONS", members + String.join(" ", options));
         manage(List.of("sh", "-c", "exec " + server.unitCommand()), Set.of(0, 1, 2));
     }
@@ -258,10 +272,12 @@ final class Machine {
 
     /** Calls a function of {@link StockServer}, which must succeed, and returns its output. */
     List<String> call(String... function) throws InterruptedException {
-        return outputOf(begin(function), function[0]);
+        Optional<List<String>> output =
+                server == StockServer.MONGODB ? new MongoFunctions(this).call(function) : Optional.empty();
+        return output.isPresent() ? output.get() : outputOf(begin(function), function[0]);
     }
 
-    /** Like {@link #call}, but from the machine's own network. */
+    /** Like {@link #call}, but always runs the script, and does so in the machine's own network. */
     List<String> callOnHost(String... function) throws InterruptedException {
         return outputOf(runOnHost(server.function(function)), function[0]);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Stopwatch;
 import io.rollcall.client.Node;
-import io.rollcall.systemtests.harness.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -163,7 +162,9 @@ abstract class RecipeScenarios {
         try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
             cluster.form();
             Machine busy = cluster.machine(1);
-            try (ChildProcess writer = busy.begin("keep_writing", "load")) {
+            int earlier = cluster.acknowledged.size();
+            BackgroundWriter writer = new BackgroundWriter(cluster, List.of(busy));
+            try (writer) {
                 // The server gets a fifth of each half second, as under a container's CPU limit.
                 for (int period = 0; period < 60; period++) {
                     busy.signalServer("STOP");
@@ -172,8 +173,8 @@ abstract class RecipeScenarios {
                     Thread.sleep(100);
                     assertThat(cluster.countReadyNodes()).isEqualTo(3);
                 }
-                assertThat(writer.lines()).anyMatch(line -> line.startsWith("acknowledged"));
             }
+            assertThat(cluster.acknowledged).hasSizeGreaterThan(earlier);
         }
     }
 

@@ -37,11 +37,11 @@ import org.awaitility.core.ThrowingRunnable;
 final class ServerCluster implements AutoCloseable {
     final List<Machine> machines = new ArrayList<>();
     final Set<String> acknowledged = new HashSet<>();
+    final StockServer server;
     private final TestNetwork network;
     private final GatewayBuilder builder;
     private final String namespace;
     private final GatewayClient reader;
-    private final StockServer server;
     private final Path dir;
     private final List<Machine> spares = new ArrayList<>();
     private EnrollingGateway admin;
@@ -66,6 +66,8 @@ final class ServerCluster implements AutoCloseable {
             issueToken(machine);
             if (hasNetwork) {
                 move(machine);
+            } else {
+                machine.useReservedPorts();
             }
         }
         for (Machine machine : machines) {

@@ -30,6 +30,8 @@ import java.util.stream.Stream;
  *   retire HOST  removes the member at that address (not for Galera)
  *   convention   runs the server without Rollcall: node 1 bootstraps if its disk is empty and no peer answers
  * </pre>
+ *
+ * <p>For MongoDB, {@link MongoFunctions} implements the frequent ones.
  */
 enum StockServer {
     ETCD(2379),
