@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Forms real clusters at each form of {@code --address}, and records where the servers listen. Besides the address from
@@ -110,10 +109,10 @@ class RecipeAddressIT {
         assertReplication();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void anUnreachableAddress_stopsTheService_untilItIsCorrected(StockServer kind) throws Exception {
-        create(kind);
+    /** All recipes share these checks, which {@link RecipeFunctionsIT} and {@link RecipeSettingsIT} test. */
+    @Test
+    void anUnreachableAddress_stopsTheService_untilItIsCorrected() throws Exception {
+        create(StockServer.ETCD);
         Machine machine = cluster.machine(1);
 
         assertRefused(machine, "[fe80::1%eth0]:5000", 2, "not a link-local address");
@@ -122,10 +121,9 @@ class RecipeAddressIT {
         join(machine, "one-1:5000");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aNameAndAnAddressThatAppearLate_areAwaited_withoutBlockingOtherNodes(StockServer kind) throws Exception {
-        create(kind);
+    @Test
+    void aNameAndAnAddressThatAppearLate_areAwaited_withoutBlockingOtherNodes() throws Exception {
+        create(StockServer.ETCD);
         Machine late = cluster.machine(1);
 
         start(late, "late:5000");
@@ -276,7 +274,7 @@ class RecipeAddressIT {
     }
 
     private Set<String> expectedListeners(Machine machine, List<String> ips) {
-        int port = Integer.parseInt(machine.environment.get("PORT"));
+        int port = machine.port();
         Set<String> expected = new TreeSet<>();
         ips.forEach(ip -> expected.add(ip + ":" + port));
         List<Integer> galeraPorts = machine.id == 1 ? List.of(4567) : List.of(4444, 4567, 4568);
@@ -306,9 +304,9 @@ class RecipeAddressIT {
     private void assertReplication() {
         eventually("a write", () -> {
             String key = UUID.randomUUID().toString();
-            run(members.get(0), server.function("write", key));
+            members.get(0).callOnHost("write", key);
             for (Machine member : members.subList(1, members.size())) {
-                assertThat(run(member, server.function("keys"))).contains(key);
+                assertThat(member.callOnHost("keys")).contains(key);
             }
         });
     }
@@ -319,13 +317,9 @@ class RecipeAddressIT {
     }
 
     private static String shell(Machine machine, String script) throws InterruptedException {
-        return run(machine, List.of("bash", "-ec", script));
-    }
-
-    private static String run(Machine machine, List<String> command) throws InterruptedException {
-        try (ChildProcess process = machine.runOnHost(command)) {
+        try (ChildProcess process = machine.runOnHost(List.of("bash", "-ec", script))) {
             assertThat(process.exitCode())
-                    .as("%s: %s", command, process.lines())
+                    .as("%s: %s", script, process.lines())
                     .isZero();
             return String.join("\n", process.lines());
         }

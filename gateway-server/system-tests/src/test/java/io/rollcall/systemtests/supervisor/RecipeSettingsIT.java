@@ -38,6 +38,9 @@ class RecipeSettingsIT {
             ETCD    | ROLLCALL_HOST=10.0.0.1 join 10.0.0.2:5000    | 75 | does not have the address 10.0.0.1
             GALERA  | ROLLCALL_HOST=fd00::1 server                 | 75 | does not have the address fd00::1
             MONGODB | ROLLCALL_HOST=10.0.0.1 server                | 75 | does not have the address 10.0.0.1
+            ETCD    | ROLLCALL_HOST=db.invalid server              | 75 | cannot resolve db.invalid
+            GALERA  | ROLLCALL_HOST=db.invalid server              | 75 | cannot resolve db.invalid
+            MONGODB | ROLLCALL_HOST=db.invalid server              | 75 | cannot resolve db.invalid
             GALERA  | join [fd00::2]:5000                          | 75 | of one IP version
             GALERA  | join $HOST:5001                              | 75 | need different addresses
             GALERA  | join db.invalid:5000                         | 75 | check DNS
