@@ -23,16 +23,22 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cluster's CA with the real servers, and with the guide's commands. */
 @Tag("long")
 @Timeout(1800)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterTlsIT {
     private static final String MARKER = "kQ7vXp2mZr9tLw4b";
 
@@ -48,6 +54,9 @@ class ClusterTlsIT {
                 print("marker", flush=True)
         """;
 
+    @RegisterExtension
+    static final SharedCluster CLUSTERS = new SharedCluster();
+
     @TempDir
     private Path dir;
 
@@ -55,37 +64,36 @@ class ClusterTlsIT {
     @EnumSource
     void s5_theDataIsEncrypted_onlyMembersReplicate_andNoRestartNeedsTheGateway(StockServer server) throws Exception {
         IssuanceRules rules = new IssuanceRules(Duration.ofSeconds(60), false, null);
-        try (ServerCluster cluster = ServerCluster.inNetwork(server, dir, rules)) {
-            assertThat(countMarkers(cluster, machine -> machine.start())).containsExactly(0L, 0L);
-            cluster.machine(3).start();
-            cluster.assertReady("a first start");
-            Machine first = cluster.machine(1);
+        ServerCluster cluster = CLUSTERS.unstarted(server, rules);
+        assertThat(countMarkers(cluster, ClusterTlsIT::start)).containsExactly(0L, 0L);
+        cluster.machine(3).start();
+        cluster.assertReady("a first start");
+        Machine first = cluster.machine(1);
 
-            String output = new ServerGuide(server).connectApplication(first);
-            assertThat(output).contains("hello");
-            assertOnlyMembersReplicate(cluster, server);
+        String output = new ServerGuide(server).connectApplication(first);
+        assertThat(output).contains("hello");
+        assertOnlyMembersReplicate(cluster, server);
 
-            Path backup = cluster.backUpGateway();
-            cluster.stopGateway();
-            cluster.killAll();
-            assertHoldsNoKey(first, backup);
-            for (Machine machine : cluster.machines) {
-                X509Certificate own = Pem.certificates(
-                                Files.readAllBytes(machine.volume.resolve("credentials/cert.pem")))
-                        .get(0);
-                eventually("the expiry", () -> assertThat(own.getNotAfter()).isInThePast());
-            }
-            cluster.startAll();
-            cluster.assertOneCluster("a restart with expired credentials and no gateway");
+        Path backup = cluster.backUpGateway();
+        cluster.stopGateway();
+        cluster.killAll();
+        assertHoldsNoKey(first, cluster.dir.resolve("data"), backup);
+        for (Machine machine : cluster.machines) {
+            X509Certificate own = Pem.certificates(
+                            Files.readAllBytes(machine.volume.resolve("credentials/cert.pem")))
+                    .get(0);
+            eventually("the expiry", () -> assertThat(own.getNotAfter()).isInThePast());
         }
+        cluster.startAll();
+        cluster.assertOneCluster("a restart with expired credentials and no gateway");
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("release")
     void withoutRollcall_theDataIsOnTheWire(StockServer server) throws Exception {
-        try (ServerCluster cluster = ServerCluster.inNetwork(server, dir)) {
-            assertThat(countMarkers(cluster, Machine::startByConvention)).doesNotContain(0L);
-        }
+        ServerCluster cluster = CLUSTERS.unstarted(server);
+        assertThat(countMarkers(cluster, Machine::startByConvention)).doesNotContain(0L);
     }
 
     /** Returns how many packets show the marker during a state transfer, and how many during the replication. */
@@ -116,8 +124,8 @@ class ClusterTlsIT {
                 .enroll(cluster.tokenInNewNamespace(1), dir.resolve("other-tenant"))
                 .build()
                 .close();
-        List<Path> holders = new ArrayList<>(
-                List.of(dir.resolve("reader"), dir.resolve("other-tenant"), first.volume.resolve("credentials")));
+        List<Path> holders = new ArrayList<>(List.of(
+                cluster.dir.resolve("reader"), dir.resolve("other-tenant"), first.volume.resolve("credentials")));
         if (server == StockServer.ETCD) {
             holders.add(first.home.resolve("shop-tls"));
         } else {
@@ -146,12 +154,12 @@ class ClusterTlsIT {
     }
 
     /** The store also holds the audit log. */
-    private void assertHoldsNoKey(Machine member, Path backup) throws IOException {
+    private static void assertHoldsNoKey(Machine member, Path store, Path backup) throws IOException {
         String secret =
                 Files.readAllLines(member.volume.resolve("rollcall-ca.pem")).get(2);
         assertThat(member.log()).doesNotContain(secret);
         try (FileSystem archive = FileSystems.newFileSystem(backup);
-                Stream<Path> stored = Files.walk(dir.resolve("data"));
+                Stream<Path> stored = Files.walk(store);
                 Stream<Path> archived = Files.walk(archive.getPath("/"))) {
             for (Path file :
                     Stream.concat(stored, archived).filter(Files::isRegularFile).toList()) {
@@ -163,70 +171,74 @@ class ClusterTlsIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @Order(2)
+    @ValueSource(strings = {"GALERA", "ETCD", "MONGODB"}) // Galera takes over the cluster of the test with HAProxy.
     void s5_theCa_isReplacedInThreeSerialRestarts(StockServer server) throws Exception {
-        try (ServerCluster cluster = ServerCluster.inNetwork(server, dir)) {
-            cluster.form();
-            Machine first = cluster.machine(1);
-            Path stolen = Files.copy(first.volume.resolve("rollcall-tls/member.pem"), dir.resolve("stolen.pem"));
-            first.call("replicate", stolen.toString());
-            ServerGuide guide = new ServerGuide(server);
-            guide.run(first, GuideText.block("servers.md", "Replace the CA", 0));
+        ServerCluster cluster = CLUSTERS.formed(server);
+        Machine first = cluster.machine(1);
+        Path stolen = Files.copy(first.volume.resolve("rollcall-tls/member.pem"), dir.resolve("stolen.pem"));
+        first.call("replicate", stolen.toString());
+        ServerGuide guide = new ServerGuide(server);
+        guide.run(first, GuideText.block("servers.md", "Replace the CA", 0));
 
-            for (String round :
-                    GuideText.block("servers.md", "Replace the CA", 1).lines().toList()) {
-                for (Machine machine : cluster.machines) {
-                    guide.run(machine, "cd '" + first.home + "'; " + round);
-                    restart(machine);
-                    cluster.write(machine);
-                }
+        for (String round :
+                GuideText.block("servers.md", "Replace the CA", 1).lines().toList()) {
+            for (Machine machine : cluster.machines) {
+                guide.run(machine, "cd '" + first.home + "'; " + round);
+                restart(machine);
+                cluster.write(machine);
             }
-
-            cluster.loseDisk(first);
-            first.start();
-            cluster.assertReady("a new CA and a new disk");
-            assertCannotReplicate(cluster.machine(2), stolen.toString());
         }
+
+        cluster.loseDisk(first);
+        first.start();
+        cluster.assertReady("a new CA and a new disk");
+        assertCannotReplicate(cluster.machine(2), stolen.toString());
     }
 
     @Test
+    @Order(1)
     void throughHaProxy_aClientKeepsWriting_duringASerialRestartOfGalera() throws Exception {
-        try (ServerCluster cluster = ServerCluster.inNetwork(StockServer.GALERA, dir)) {
-            String section = GuideText.section("galera.md", "Send clients to a working member");
-            int port = TestPorts.reserve();
-            String config = section.split("```(haproxy)?\n", -1)[1].replace("127.0.0.1:3306", "127.0.0.1:" + port);
-            for (Machine machine : cluster.machines) {
-                machine.start("--http-port", "8008");
-                config = config.replace("10.0.0." + machine.id, machine.address());
-            }
-            cluster.assertReady("a first start");
-            Machine first = cluster.machine(1);
-            new ServerGuide(StockServer.GALERA).connectApplication(first);
-
-            try (ChildProcess proxy = HaProxy.start(Files.writeString(dir.resolve("haproxy.cfg"), config));
-                    ChildProcess client = first.begin("write_through", Integer.toString(port))) {
-                for (Machine machine : cluster.machines) {
-                    restart(machine, "--http-port", "8008");
-                    int earlier = client.lines().size();
-                    eventually("more writes", () -> assertThat(client.lines())
-                            .as("%s", proxy.lines())
-                            .hasSizeGreaterThan(earlier + 10));
-                }
-                long[] times =
-                        client.lines().stream().mapToLong(Long::parseLong).toArray();
-                long pause = IntStream.range(1, times.length)
-                        .mapToLong(i -> times[i] - times[i - 1])
-                        .max()
-                        .orElseThrow();
-                System.out.println("The longest pause between " + times.length + " writes was " + pause + " ms");
-                assertThat(pause).isLessThan(5_000);
-            }
+        ServerCluster cluster = CLUSTERS.unstarted(StockServer.GALERA);
+        String section = GuideText.section("galera.md", "Send clients to a working member");
+        int port = TestPorts.reserve();
+        String config = section.split("```(haproxy)?\n", -1)[1].replace("127.0.0.1:3306", "127.0.0.1:" + port);
+        for (Machine machine : cluster.machines) {
+            machine.start("--http-port", "8008");
+            config = config.replace("10.0.0." + machine.id, machine.address());
         }
+        cluster.assertReady("a first start");
+        Machine first = cluster.machine(1);
+        new ServerGuide(StockServer.GALERA).connectApplication(first);
+
+        try (ChildProcess proxy = HaProxy.start(Files.writeString(dir.resolve("haproxy.cfg"), config));
+                ChildProcess client = first.begin("write_through", Integer.toString(port))) {
+            for (Machine machine : cluster.machines) {
+                restart(machine, "--http-port", "8008");
+                int earlier = client.lines().size();
+                eventually("more writes", () -> assertThat(client.lines())
+                        .as("%s", proxy.lines())
+                        .hasSizeGreaterThan(earlier + 10));
+            }
+            long[] times =
+                    client.lines().stream().mapToLong(Long::parseLong).toArray();
+            long pause = IntStream.range(1, times.length)
+                    .mapToLong(i -> times[i] - times[i - 1])
+                    .max()
+                    .orElseThrow();
+            System.out.println("The longest pause between " + times.length + " writes was " + pause + " ms");
+            assertThat(pause).isLessThan(5_000);
+        }
+        CLUSTERS.keep();
     }
 
     private static void restart(Machine machine, String... options) throws Exception {
         machine.terminate();
         machine.awaitExit();
+        start(machine, options);
+    }
+
+    private static void start(Machine machine, String... options) throws IOException {
         machine.start(options);
         DisasterGuide.awaitReady(machine);
     }

@@ -29,27 +29,26 @@ class EtcdRecipeIT extends RecipeScenarios {
     @Test
     @Tag("long")
     void aLearnerWhoseNodeIsGone_doesNotBlockOtherNodes_andJoinsAgainWhenItReturns() throws Exception {
-        try (ServerCluster cluster = ServerCluster.inNetwork(server(), dir)) {
-            cluster.machine(1).start();
-            cluster.machine(1).awaitLog("the check passed");
-            Machine learner = cluster.machine(2);
-            Path neverPromoted = Files.writeString(
-                    dir.resolve("never-promoted"),
-                    "#!/bin/sh\n[ $1 = server ] && exec '" + server().recipe() + "' server\n");
-            assertThat(neverPromoted.toFile().setExecutable(true)).isTrue();
-            String recipe = learner.environment.put("RECIPE", neverPromoted.toString());
-            learner.start();
-            learner.awaitLog("ready to serve client requests");
-            learner.terminate();
-            learner.awaitExit();
+        ServerCluster cluster = CLUSTERS.unstarted(server());
+        cluster.machine(1).start();
+        cluster.machine(1).awaitLog("the check passed");
+        Machine learner = cluster.machine(2);
+        Path neverPromoted = Files.writeString(
+                dir.resolve("never-promoted"),
+                "#!/bin/sh\n[ $1 = server ] && exec '" + server().recipe() + "' server\n");
+        assertThat(neverPromoted.toFile().setExecutable(true)).isTrue();
+        String recipe = learner.environment.put("RECIPE", neverPromoted.toString());
+        learner.start();
+        learner.awaitLog("ready to serve client requests");
+        learner.terminate();
+        learner.awaitExit();
 
-            cluster.machine(3).start();
-            cluster.machine(3).awaitLog("the check passed");
-            learner.environment.put("RECIPE", recipe);
-            learner.start();
+        cluster.machine(3).start();
+        cluster.machine(3).awaitLog("the check passed");
+        learner.environment.put("RECIPE", recipe);
+        learner.start();
 
-            learner.awaitLog("the check passed");
-            cluster.assertReady("a lost learner");
-        }
+        learner.awaitLog("the check passed");
+        cluster.assertReady("a lost learner");
     }
 }

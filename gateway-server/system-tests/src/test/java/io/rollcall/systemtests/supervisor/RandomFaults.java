@@ -71,13 +71,14 @@ final class RandomFaults {
         void run() throws Exception;
     }
 
-    RandomFaults(ServerCluster cluster, StockServer server) {
+    /** The cluster must be ready. */
+    RandomFaults(ServerCluster cluster) {
         this.cluster = cluster;
-        this.server = server;
+        this.server = cluster.server;
     }
 
     void run() throws Exception {
-        cluster.form();
+        Set<String> earlier = Set.copyOf(cluster.acknowledged);
         long end = System.nanoTime()
                 + Duration.ofMinutes(Long.getLong("rollcall.minutes", 2)).toNanos();
         try {
@@ -91,7 +92,9 @@ final class RandomFaults {
             throw new AssertionError("seed " + seed + ": " + e, e);
         }
         note("passed with " + cluster.acknowledged.size() + " acknowledged writes");
-        assertThat(cluster.acknowledged).as("the writer's keys").anyMatch(key -> key.endsWith("-2"));
+        assertThat(cluster.acknowledged)
+                .as("the writer's keys")
+                .anyMatch(key -> key.endsWith("-2") && !earlier.contains(key));
     }
 
     private void runRound() throws Exception {

@@ -38,11 +38,11 @@ final class ServerCluster implements AutoCloseable {
     final List<Machine> machines = new ArrayList<>();
     final Set<String> acknowledged = new HashSet<>();
     final StockServer server;
+    final Path dir;
     private final TestNetwork network;
     private final GatewayBuilder builder;
     private final String namespace;
     private final GatewayClient reader;
-    private final Path dir;
     private final List<Machine> spares = new ArrayList<>();
     private EnrollingGateway admin;
 

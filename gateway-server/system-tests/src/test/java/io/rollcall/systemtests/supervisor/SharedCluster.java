@@ -2,6 +2,7 @@ package io.rollcall.systemtests.supervisor;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -33,9 +34,13 @@ final class SharedCluster implements AfterEachCallback, AfterAllCallback {
 
     /** Returns new machines, which are closed after the test unless it calls {@link #keep}. */
     ServerCluster unstarted(StockServer server) throws Exception {
+        return unstarted(server, IssuanceRules.DEFAULT);
+    }
+
+    ServerCluster unstarted(StockServer server, IssuanceRules rules) throws Exception {
         discard();
         dir = Files.createTempDirectory("cluster");
-        cluster = ServerCluster.inNetwork(server, dir);
+        cluster = ServerCluster.inNetwork(server, dir, rules);
         return cluster;
     }
 
