@@ -124,6 +124,8 @@ abstract class RecipeScenarios {
         cluster.assertOneCluster("all were killed without the gateway");
 
         cluster.startGateway();
+        // The gateway lists the nodes from its store even before they have reconnected.
+        cluster.machines.forEach(machine -> machine.awaitLog("reconnected to the gateway"));
         cluster.assertReady("the gateway's return");
     }
 

@@ -234,7 +234,11 @@ final class ServerCluster implements AutoCloseable {
     /** Also waits until the gateway lists all machines as ready. */
     void assertReady(String after) {
         eventually(after, () -> {
-            assertThat(machines).allMatch(machine -> machine.log().contains("rollcall: the check passed"));
+            for (Machine machine : machines) {
+                assertThat(machine.log().lines().filter(line -> line.contains("rollcall: ")))
+                        .as("the supervisor's log on node %d", machine.id)
+                        .anyMatch(line -> line.contains("rollcall: the check passed"));
+            }
             assertThat(reader.nodes().nodes())
                     .hasSize(3)
                     .allMatch(node -> node.status() == NodeStatus.ACTIVE && !node.joining() && !node.unready());
