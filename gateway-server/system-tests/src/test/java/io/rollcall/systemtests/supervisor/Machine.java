@@ -2,6 +2,7 @@ package io.rollcall.systemtests.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -107,9 +108,9 @@ final class Machine {
         List<String> command = new ArrayList<>();
         if (host != null) {
             command.addAll(enterHost());
-            command.add(Tool.UNSHARE.path());
-            command.addAll(List.of(ISOLATION.split(" ")));
-            command.addAll(List.of("bash", "-c", "\"$@\"; exit", "init"));
+        }
+        if (isIsolated()) {
+            command.addAll(isolate("bash", "-c", "\"$@\"; exit", "init"));
         }
         command.addAll(program);
         log.clear();
@@ -128,6 +129,24 @@ final class Machine {
             }
         });
         manager.start();
+    }
+
+    private boolean isIsolated() {
+        return host != null || server == StockServer.GALERA;
+    }
+
+    private static List<String> isolate(String... program) {
+        List<String> command = new ArrayList<>(List.of(Tool.UNSHARE.path()));
+        command.addAll(List.of(ISOLATION.split(" ")));
+        command.addAll(List.of(program));
+        return command;
+    }
+
+    /** Skips the calling test if the system forbids the namespaces that Galera needs even on loopback addresses. */
+    static void requireIsolation() throws IOException, InterruptedException {
+        try (ChildProcess probe = ChildProcess.command(isolate("true"), Map.of())) {
+            assumeTrue(probe.exitCode() == 0, () -> "user and PID namespaces are unavailable: " + probe.lines());
+        }
     }
 
     /** Runs a program in the machine's network, with the service's variables. */
@@ -191,7 +210,7 @@ final class Machine {
     /** Sends SIGTERM to the service's main process. */
     void terminate() throws InterruptedException {
         Stream<ProcessHandle> main = stopManaging().stream();
-        if (host != null) {
+        if (isIsolated()) {
             main = main.flatMap(ProcessHandle::children).flatMap(ProcessHandle::children);
         }
         main.forEach(ProcessHandle::destroy);
