@@ -23,10 +23,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Puts real clusters into good and bad situations, waits for the shipped alerts in real time, and then follows the
- * advice. The situations overlap, because an alert takes ten minutes.
+ * Puts real clusters into good and bad situations, waits for the shipped alerts, and then follows the advice. The
+ * situations overlap, because the rule for a degraded cluster ignores a fault during its first five minutes.
  */
 @Tag("long")
+@Timeout(value = 45, unit = TimeUnit.MINUTES)
 class HealthSituationsIT {
 
     @TempDir
@@ -48,39 +49,58 @@ class HealthSituationsIT {
         }
     }
 
+    /** Accepts a pending alert, whose expression holds but whose delay has not passed yet. */
     @Test
-    @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void h1_allInterfacesAgree_andTheAdviceRepairsEachCluster() throws Throwable {
+        showAndRepairAll("pending|firing");
+    }
+
+    @Test
+    @Tag("release")
+    void h1_theAlerts_fireAfterTheirRealDelays() throws Throwable {
+        showAndRepairAll("firing");
+    }
+
+    /** @param alertStates a regular expression for the states that each expected alert must reach */
+    private void showAndRepairAll(String alertStates) throws Throwable {
         TorchrunJob.requireTorch();
         try (MonitoredFleet started = new MonitoredFleet(dir)) {
             fleet = started;
+            // The degraded clusters come first, because their alerts take the longest to begin and to end.
             aMemberIsStopped();
             aReplacementIsRefusedAfterARestore();
-            // These must stay quiet for as long as the later situations need to raise their alerts.
+            aMachineIsLost();
+            Machine misconfigured = aMemberIsMisconfigured();
             aRollingRestart();
             aScaleDown();
             aTrainingJobFinishes_andALegacyNodeRuns();
-            aMemberIsInARestartLoop();
-            aMachineIsLost();
             allServersCrash_besideAListedService();
             etcdLosesItsQuorum();
             allMachinesDie();
             ratisLosesItsQuorum();
+            // The restart loop begins late, because it occupies half a core. Its fault dates from the member's stop.
+            misconfigured.start();
             anInMemoryClusterWaits();
+            await("a restart loop").untilAsserted(() -> assertThat(misconfigured.log().lines())
+                    .filteredOn(line -> line.contains("the server exited"))
+                    .hasSizeGreaterThan(2));
 
             for (Situation situation : situations) {
-                awaitShown(situation);
+                awaitShown(situation, alertStates);
             }
             System.out.println(fleet.cli.ok("status").out());
             for (Situation situation : situations) {
                 situation.repair().run();
+                System.out.println(Instant.now() + " Repaired " + situation.namespace());
             }
             fleet.cli.ok("status --wait 1m");
             ServerCluster.eventually("the alerts to end", () -> assertThat(
                             fleet.query("ALERTS{alertname=~'RollcallCluster.*'}", "namespace"))
                     .isEmpty());
             assertThat(fleet.query("max_over_time(ALERTS{alertstate='firing'}[1h])", "namespace"))
-                    .containsExactlyInAnyOrderElementsOf(situations.stream()
+                    .as("the namespace of each alert that has fired")
+                    .doesNotHaveDuplicates()
+                    .isSubsetOf(situations.stream()
                             .filter(situation -> !situation.alerts().isEmpty())
                             .map(Situation::namespace)
                             .toList());
@@ -93,14 +113,19 @@ class HealthSituationsIT {
         System.out.println(Instant.now() + " Prepared " + namespace);
     }
 
-    private void awaitShown(Situation it) {
+    private void awaitShown(Situation it, String alertStates) {
+        String selector = "{namespace='" + it.namespace() + "'";
         await(it.namespace())
                 .atMost(Duration.ofMinutes(12))
                 .pollInterval(Duration.ofSeconds(3))
                 .untilAsserted(() -> {
-                    assertThat(fleet.query(
-                                    "ALERTS{alertstate='firing',namespace='" + it.namespace() + "'}", "alertname"))
+                    assertThat(fleet.query("ALERTS" + selector + "}", "alertname"))
                             .isEqualTo(it.alerts());
+                    assertThat(fleet.query("ALERTS" + selector + ",alertstate=~'" + alertStates + "'}", "alertname"))
+                            .isEqualTo(it.alerts());
+                    // Without a fault that grows older, a quiet cluster cannot raise an alert later either.
+                    assertThat(fleet.query("rollcall_health_fault_seconds" + selector + "} == 0", "namespace"))
+                            .hasSize(it.alerts().isEmpty() ? 1 : 0);
                     fleet.assertShown(it.namespace(), it.health(), it.ready(), it.expected(), it.issue());
                 });
         System.out.println(fleet.cli.ok("status " + it.namespace()).out());
@@ -130,17 +155,18 @@ class HealthSituationsIT {
         });
     }
 
-    private void aMemberIsInARestartLoop() throws Exception {
+    /** Returns a stopped member, which enters a restart loop when it starts. */
+    private Machine aMemberIsMisconfigured() throws Exception {
         List<Machine> members = fleet.etcd("looping");
         Machine broken = members.get(1);
         stop(broken);
         broken.environment.put("SERVER_OPTIONS", "--election-timeout=1");
-        broken.start();
         expect("looping", "degraded", 2, 3, "the server exited with status 1", () -> {
             assertThat(broken.log()).contains("--election-timeout");
             broken.environment.put("SERVER_OPTIONS", "");
             assertRepaired("looping", members);
         });
+        return broken;
     }
 
     private void aMachineIsLost() throws Exception {

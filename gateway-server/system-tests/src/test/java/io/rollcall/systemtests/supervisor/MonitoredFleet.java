@@ -87,6 +87,7 @@ final class MonitoredFleet implements AutoCloseable {
     Machine machine(String namespace, int id) throws IOException {
         Machine machine = new Machine(id, StockServer.ETCD, dir.resolve("machine-" + machines.size()));
         machines.add(machine);
+        machine.useReservedPorts();
         machine.environment.put("HOST", machine.address().replaceFirst("\\d+$", Integer.toString(machines.size())));
         machine.environment.put("ROLLCALL_JOIN_TOKEN", token(namespace, id));
         machine.start();
