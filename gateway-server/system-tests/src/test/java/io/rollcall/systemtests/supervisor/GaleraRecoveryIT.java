@@ -3,30 +3,43 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.GatewayClient;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stops all members of a real Galera cluster, under the supervisor and under the convention. */
 @Tag("long")
 @Timeout(1800)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GaleraRecoveryIT {
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster();
+
+    @TempDir
+    static Path dir;
+
     private ServerCluster cluster;
 
-    @BeforeEach
-    void createMachines(@TempDir Path dir) throws Exception {
-        cluster = ServerCluster.inNetwork(StockServer.GALERA, dir);
+    @BeforeAll
+    static void installPausingRsync() throws Exception {
         Path rsync = Files.writeString(Files.createDirectory(dir.resolve("bin")).resolve("rsync"), """
                 #!/bin/sh
                 case "$*" in */test) ! rm '%s/pause-transfer' 2>/dev/null || sleep 600 ;; esac
@@ -34,20 +47,18 @@ class GaleraRecoveryIT {
                 """.formatted(dir));
         assertThat(rsync.toFile().setExecutable(true)).isTrue();
         // MariaDB puts /usr/bin first in the search path of its scripts.
-        Path profile = Files.writeString(dir.resolve("profile"), "PATH=" + rsync.getParent() + ":$PATH\n");
-        cluster.machines.forEach(machine -> machine.environment.put("BASH_ENV", profile.toString()));
+        Files.writeString(dir.resolve("profile"), "PATH=" + rsync.getParent() + ":$PATH\n");
     }
 
-    @AfterEach
-    void close() throws Exception {
-        if (cluster != null) {
-            cluster.close();
-        }
+    private void form() throws Exception {
+        Files.deleteIfExists(dir.resolve("pause-transfer")); // A failed test may have left the file.
+        cluster = SHARED.formed(
+                StockServer.GALERA, Map.of("BASH_ENV", dir.resolve("profile").toString()));
     }
 
     @Test
     void s2_whenAllAreKilled_andTheFirstReturnsEmpty_noWriteIsLost() throws Exception {
-        cluster.form();
+        form();
         cluster.killAll();
         cluster.loseDisk(cluster.machine(1));
 
@@ -60,37 +71,11 @@ class GaleraRecoveryIT {
         cluster.assertReady("the first returned empty");
     }
 
+    /** Runs first, because an earlier scenario could leave the awaited lines in the log of node 3. */
     @Test
-    void theConvention_erasesTheDatabase_whenAllAreKilled_andTheFirstReturnsEmpty() throws Exception {
-        cluster.formByConvention();
-        Set<String> written = Set.copyOf(cluster.acknowledged);
-        cluster.killAll();
-        cluster.loseDisk(cluster.machine(1));
-
-        cluster.acknowledged.clear();
-        cluster.formByConvention();
-
-        for (Machine machine : cluster.machines) {
-            assertThat(machine.call("keys")).doesNotContainAnyElementsOf(written);
-        }
-    }
-
-    @Test
-    void theConvention_staysDown_whenAllAreStopped() throws Exception {
-        cluster.formByConvention();
-        cluster.stopAll();
-
-        cluster.machines.forEach(Machine::startByConvention);
-
-        for (Machine machine : cluster.machines) {
-            machine.awaitLog("to reach primary view");
-            assertThat(machine.log()).doesNotContain("ready for connections");
-        }
-    }
-
-    @Test
+    @Order(1)
     void s2_aServerWithoutAQuorum_isStoppedForTheRecovery() throws Exception {
-        cluster.form();
+        form();
         cluster.machine(1).kill();
         cluster.machine(2).kill();
         cluster.machine(3).awaitLog("quorum lost");
@@ -111,27 +96,38 @@ class GaleraRecoveryIT {
     }
 
     @Test
+    void s2_threeKillsUnderWrites_loseNoAcknowledgedWrite() throws Exception {
+        killUnderWrites(3);
+    }
+
+    @Test
+    @Tag("release")
     void s2_tenKillsUnderWrites_loseNoAcknowledgedWrite() throws Exception {
+        killUnderWrites(10);
+    }
+
+    /** The second round interrupts a state transfer. */
+    private void killUnderWrites(int rounds) throws Exception {
         long seed = Long.getLong("rollcall.seed", System.nanoTime());
         System.out.println("Seed: " + seed);
         Random random = new Random(seed);
-        cluster.form();
+        form();
 
-        for (int round = 1; round <= 10; round++) {
+        for (int round = 1; round <= rounds; round++) {
             List<Machine> order = new ArrayList<>(cluster.machines);
             List<ChildProcess> writers = new ArrayList<>();
             for (Machine machine : order) {
-                writers.add(machine.begin("keep_writing", round + "-" + machine.id));
+                writers.add(machine.begin("keep_writing", UUID.randomUUID().toString()));
             }
             writers.forEach(writer -> writer.awaitLine("acknowledged"));
             Collections.shuffle(order, random);
-            if (round == 5) {
+            if (round == 2) {
                 beginTransferTo(order.get(0));
             }
             for (Machine machine : order) {
                 machine.kill();
                 // After about six seconds, the two survivors continue, so that the first node falls behind.
-                Thread.sleep(round == 5 ? 0 : random.nextInt(machine == order.get(0) ? 12_000 : 1_000));
+                Thread.sleep(round == 2 ? 0 : random.nextInt(machine == order.get(0) ? 12_000 : 1_000));
             }
             for (ChildProcess writer : writers) {
                 writer.exitCode();
@@ -150,7 +146,7 @@ class GaleraRecoveryIT {
 
     @Test
     void s2_aPartialCopy_neverWins_evenAfterItsTransferHasFailed() throws Exception {
-        cluster.form();
+        form();
         Machine first = cluster.machine(1);
         beginTransferTo(first);
 
@@ -165,10 +161,85 @@ class GaleraRecoveryIT {
         assertThat(first.log()).doesNotContain("in the role recover");
     }
 
+    @Test
+    void s3_theMostAdvancedMember_withoutItsData_blocksTheRecoveryUntilThatIsMounted() throws Exception {
+        form();
+        Machine last = cluster.machine(3);
+        for (Machine machine : cluster.machines) {
+            cluster.write(last);
+            machine.terminate();
+            machine.awaitExit();
+        }
+        Path data = last.volume.resolve("data");
+        Path disk = Files.move(data, last.home.resolve("unmounted"));
+        Files.createDirectory(data);
+
+        cluster.startAll();
+
+        last.assertRefusedWith("this member's data is missing");
+        cluster.machine(1).awaitLog("waiting for node 3 to return");
+        Files.move(disk, data, StandardCopyOption.REPLACE_EXISTING);
+        last.start();
+        cluster.assertReady("the data was mounted");
+    }
+
+    @Test
+    void s3_aReadyServerOutsideTheMembers_isNoPeerAfterAFullStop() throws Exception {
+        form();
+        Machine other = cluster.addSpareMachine(1);
+        other.environment.put("OTHERS", "");
+        other.startByConvention();
+        ServerCluster.eventually("another cluster", () -> other.call("write", "foreign"));
+        cluster.stopAll();
+
+        try (GatewayClient outsider = cluster.listOutsider(other.address())) {
+            cluster.startAll();
+            ServerCluster.eventually(
+                    "a restart", () -> assertThat(cluster.machines).allMatch(Machine::isServing));
+
+            assertThat(cluster.lostOn(cluster.machine(1))).isEmpty();
+            assertThat(outsider.nodes().find(9)).isPresent();
+        }
+        cluster.assertReady("a full stop beside an outsider");
+        other.kill();
+    }
+
+    @Test
+    @Tag("release")
+    void theConvention_erasesTheDatabase_whenAllAreKilled_andTheFirstReturnsEmpty() throws Exception {
+        cluster = SHARED.unstarted(StockServer.GALERA);
+        cluster.formByConvention();
+        Set<String> written = Set.copyOf(cluster.acknowledged);
+        cluster.killAll();
+        cluster.loseDisk(cluster.machine(1));
+
+        cluster.acknowledged.clear();
+        cluster.formByConvention();
+
+        for (Machine machine : cluster.machines) {
+            assertThat(machine.call("keys")).doesNotContainAnyElementsOf(written);
+        }
+    }
+
+    @Test
+    @Tag("release")
+    void theConvention_staysDown_whenAllAreStopped() throws Exception {
+        cluster = SHARED.unstarted(StockServer.GALERA);
+        cluster.formByConvention();
+        cluster.stopAll();
+
+        cluster.machines.forEach(Machine::startByConvention);
+
+        for (Machine machine : cluster.machines) {
+            machine.awaitLog("to reach primary view");
+            assertThat(machine.log()).doesNotContain("ready for connections");
+        }
+    }
+
     /** Returns when the machine has its donor's position, but not the table. The donor waits until it is killed. */
     private void beginTransferTo(Machine joiner) throws Exception {
         cluster.loseDisk(joiner);
-        Path pause = Files.createFile(joiner.home.resolveSibling("pause-transfer"));
+        Path pause = Files.createFile(dir.resolve("pause-transfer"));
         joiner.start();
         await().until(() -> Files.notExists(pause));
         assertThat(joiner.volume.resolve("data/sst_in_progress")).exists();

@@ -6,43 +6,56 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Map;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks with real servers which node may take a member's place, and that no write is lost when one does. */
+/**
+ * Checks with real servers which node may take a member's place, and that no write is lost when one does. The order
+ * groups the tests by server, and ends each group with the test that changes a member's ID.
+ */
 @Tag("long")
 @Timeout(1800)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemberReplacementIT {
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster();
+
     @TempDir
     Path dir;
 
     private ServerCluster cluster;
 
     private void form(StockServer server) throws Exception {
-        form(server, "1,2,3");
+        // Galera's list names only existing members, because a recovery waits for all of them.
+        cluster = SHARED.formed(server, Map.of("MEMBERS", server == StockServer.GALERA ? "1,2,3" : "1,2,3,4"));
     }
 
-    private void form(StockServer server, String members) throws Exception {
-        cluster = ServerCluster.inNetwork(server, dir);
-        cluster.machines.forEach(machine -> machine.environment.put("MEMBERS", members));
-        cluster.form();
+    @Test
+    @Order(11)
+    void s1_eachEtcdDiskIsReplacedInTurn_withoutWrites_andAllDataRemains() throws Exception {
+        replaceEachDisk(StockServer.ETCD);
     }
 
-    @AfterEach
-    void close() throws Exception {
-        if (cluster != null) {
-            cluster.close();
-        }
+    @Test
+    @Order(22)
+    void s1_eachMongoDiskIsReplacedInTurn_withoutWrites_andAllDataRemains() throws Exception {
+        replaceEachDisk(StockServer.MONGODB);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void s1_eachDiskIsReplacedInTurn_withoutWrites_andAllDataRemains(StockServer server) throws Exception {
+    @Test
+    @Order(31)
+    void s1_eachGaleraDiskIsReplacedInTurn_withoutWrites_andAllDataRemains() throws Exception {
+        replaceEachDisk(StockServer.GALERA);
+    }
+
+    private void replaceEachDisk(StockServer server) throws Exception {
         form(server);
 
         for (Machine machine : cluster.machines) {
@@ -55,10 +68,10 @@ class MemberReplacementIT {
     }
 
     @Test
+    @Order(12)
     void s3_aFourthMachineWithAMembersAddress_isRefused() throws Exception {
         form(StockServer.ETCD);
-        Machine fourth = new Machine(4, StockServer.ETCD, dir.resolve("m4"));
-        cluster.move(fourth);
+        Machine fourth = cluster.addSpareMachine(4);
         fourth.environment.put("MEMBERS", "1,2,3,4");
         fourth.environment.put("HOST", cluster.machine(3).address());
 
@@ -67,11 +80,20 @@ class MemberReplacementIT {
         cluster.assertReady("a duplicate address");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"ETCD", "MONGODB"})
-    void s3_aMemberThatEnrollsAgainOnAnUnmountedVolume_isRefused_untilTheOldOneIsRetired(StockServer server)
-            throws Exception {
-        form(server, "1,2,3,4");
+    @Test
+    @Order(14)
+    void s3_anEtcdMemberThatEnrollsAgainOnAnUnmountedVolume_isRefused_untilTheOldIdIsRetired() throws Exception {
+        replaceUnderAnotherId(StockServer.ETCD);
+    }
+
+    @Test
+    @Order(24)
+    void s3_aMongoMemberThatEnrollsAgainOnAnUnmountedVolume_isRefused_untilTheOldIdIsRetired() throws Exception {
+        replaceUnderAnotherId(StockServer.MONGODB);
+    }
+
+    private void replaceUnderAnotherId(StockServer server) throws Exception {
+        form(server);
         Machine third = cluster.machine(3);
         // After a clean stop, the gateway does not list the address, so only the recipe can refuse it.
         third.terminate();
@@ -85,6 +107,7 @@ class MemberReplacementIT {
         third.start();
         DisasterGuide.awaitReady(third);
         cluster.assertOneCluster("a replacement under another ID");
+        SHARED.discard();
     }
 
     private void assertRefusedAsNode4(Machine machine) throws Exception {
@@ -104,6 +127,7 @@ class MemberReplacementIT {
     }
 
     @Test
+    @Order(13)
     void s3_oneEtcdMemberThatIsRestoredFromASnapshot_isNeverReady() throws Exception {
         form(StockServer.ETCD);
         Machine third = cluster.machine(3);
@@ -124,6 +148,7 @@ class MemberReplacementIT {
     }
 
     @Test
+    @Order(23)
     void s3_anEmptyMongoMember_doesNotElectOneThatLags_andKeepsItsSettings() throws Exception {
         form(StockServer.MONGODB);
         List<Machine> order = primaryFirst();
@@ -158,6 +183,7 @@ class MemberReplacementIT {
     }
 
     @Test
+    @Order(21)
     void aRemovedMongoMember_staysRemoved_untilItRejoins() throws Exception {
         form(StockServer.MONGODB);
         List<Machine> order = primaryFirst();

@@ -5,6 +5,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -23,10 +24,16 @@ final class SharedCluster implements AfterEachCallback, AfterAllCallback {
 
     /** Returns a ready cluster. The test must leave it ready and with its original settings, or {@link #discard} it. */
     ServerCluster formed(StockServer server) throws Exception {
+        return formed(server, Map.of());
+    }
+
+    /** @param environment further variables of each machine, which must be the same in all tests of the server */
+    ServerCluster formed(StockServer server, Map<String, String> environment) throws Exception {
         if (isKept && cluster.server == server) {
             cluster.assertReady("the previous test");
         } else {
-            unstarted(server).form();
+            unstarted(server).machines.forEach(machine -> machine.environment.putAll(environment));
+            cluster.form();
             keep();
         }
         return cluster;
