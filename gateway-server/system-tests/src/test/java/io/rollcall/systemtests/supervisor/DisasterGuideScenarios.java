@@ -7,92 +7,57 @@ import io.rollcall.server.testing.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Follows the guide's disaster procedures with real servers. */
+/** Follows the guide's disaster procedures with a real server. Each server has its own commands in the guide. */
 @Tag("long")
 @Timeout(1800)
-class DisasterGuideIT {
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+abstract class DisasterGuideScenarios {
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster();
+
     @TempDir
     Path dir;
 
-    private ServerCluster cluster;
-    private DisasterGuide guide;
-    private Machine first;
-    private List<Machine> others;
+    ServerCluster cluster;
+    DisasterGuide guide;
+    Machine first;
+    List<Machine> others;
 
-    private void createMachines(StockServer server) throws Exception {
-        cluster = ServerCluster.inNetwork(server, dir);
-        guide = new DisasterGuide(server);
+    abstract StockServer server();
+
+    void use(ServerCluster machines) {
+        cluster = machines;
+        guide = new DisasterGuide(server());
         first = cluster.machine(1);
         others = cluster.machines.subList(1, 3);
     }
 
-    @AfterEach
-    void close() throws Exception {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"ETCD", "MONGODB"})
-    void s4_aCluster_returnsAfterALostMajority_andAfterAllAddressesHaveChanged(StockServer server) throws Exception {
-        createMachines(server);
-        cluster.form();
+    void replaceMajority() throws Exception {
         for (Machine machine : others) {
             cluster.loseDisk(machine);
         }
         for (Machine machine : others) {
             machine.start();
         }
-        first.awaitLog("the server is not ready");
-        assertThat(others).noneMatch(machine -> machine.log().contains("the check passed"));
-
-        // The replacements have no data, so they can keep waiting.
-        guide.stop(List.of(first));
-        guide.recover(first);
-        cluster.assertReady("a lost majority");
-        assertRestartKeepsLaterWrites();
-
-        cluster.killAll();
-        for (Machine machine : cluster.machines) {
-            cluster.move(machine);
-        }
-        eventually("the suspicion of all members", () -> assertThat(cluster.countReadyNodes())
-                .isZero());
-        guide.recover(first);
-        guide.rejoin(others);
-        cluster.assertReady("a change of all addresses");
     }
 
+    /** Runs first, so that no earlier scenario has set data aside. */
     @Test
-    void s2_galera_needsOnlyReplacementsAfterALostMajority() throws Exception {
-        createMachines(StockServer.GALERA);
-        cluster.form();
-        for (Machine machine : others) {
-            cluster.loseDisk(machine);
-        }
-        for (Machine machine : others) {
-            machine.start();
-        }
-        cluster.assertReady("a lost majority");
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void s4_aRestoredBackup_isNotUndoneByAnOlderMember_andSurvivesAMistakenReset(StockServer server) throws Exception {
-        if (server == StockServer.GALERA) {
+    @Order(1)
+    void s4_aRestoredBackup_isNotUndoneByAnOlderMember() throws Exception {
+        if (server() == StockServer.GALERA) {
             assertThat(Path.of(Tool.MARIADB_BACKUP.path())).isExecutable();
         }
-        createMachines(server);
-        cluster.form();
+        use(SHARED.formed(server()));
         Path backup = dir.resolve("backup");
         first.call("backup", backup.toString());
         first.call("write", "after-the-backup");
@@ -108,23 +73,13 @@ class DisasterGuideIT {
             assertThat(machine.call("keys")).doesNotContain("after-the-backup");
         }
         assertThat(cluster.machine(2).volume.resolve("data.abandoned-1")).isNotEmptyDirectory();
-
-        cluster.resetByForce(dir.resolve("operator"));
-        for (Machine machine : cluster.machines) {
-            eventually("the refusal of an ended epoch", () -> assertThat(machine.isRefused())
-                    .isTrue());
-        }
-        guide.stop(cluster.machines);
-        guide.recover(first);
-        guide.rejoin(others);
-        cluster.assertReady("a mistaken reset");
-        assertRestartKeepsLaterWrites();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void s4_aStoppedCluster_isAdopted_andADrillStaysApartFromIt(StockServer server) throws Exception {
-        createMachines(server);
+    /** Runs last, because it needs a cluster that has formed without Rollcall. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void s4_aStoppedCluster_isAdopted_andADrillStaysApartFromIt() throws Exception {
+        use(SHARED.unstarted(server()));
         cluster.formByConvention();
         cluster.stopAll();
         guide.adopt(first);
@@ -136,8 +91,7 @@ class DisasterGuideIT {
 
         // The worst case for a drill: the original is down, and no firewall protects the other members.
         first.kill();
-        Machine spare = new Machine(1, server, dir.resolve("spare"));
-        cluster.move(spare);
+        Machine spare = cluster.addSpareMachine(1);
         spare.call("cp", "-aT", first.volume.toString(), spare.volume.toString());
         spare.environment.put("ROLLCALL_JOIN_TOKEN", cluster.tokenInNewNamespace(1));
         try {
@@ -172,7 +126,7 @@ class DisasterGuideIT {
         older.start();
         eventually("ten checks", () -> assertThat(older.log()).containsPattern("the check (passed|failed)"));
         assertThat(older.log()).doesNotContain("the check passed").contains("in the role restart");
-        if (guide.server() == StockServer.GALERA) {
+        if (server() == StockServer.GALERA) {
             // A state transfer can take longer than those checks.
             assertThat(first.call("identity")).contains("wsrep_cluster_size\t1");
         }
@@ -187,7 +141,7 @@ class DisasterGuideIT {
     }
 
     /** If the recovered member formed a cluster again, it would lack the write that the others accept meanwhile. */
-    private void assertRestartKeepsLaterWrites() throws Exception {
+    void assertRestartKeepsLaterWrites() throws Exception {
         first.kill();
         cluster.write(cluster.machine(2));
         first.start();

@@ -1,0 +1,8 @@
+package io.rollcall.systemtests.supervisor;
+
+class EtcdDisasterGuideIT extends ForcedRecoveryScenarios {
+    @Override
+    StockServer server() {
+        return StockServer.ETCD;
+    }
+}
