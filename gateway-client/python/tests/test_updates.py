@@ -118,6 +118,7 @@ class UpdateTest(GatewayCase):
                 eventually(lambda updates=updates: updates() == 2, "the second update")
                 session.close()
 
+    @mock.patch("rollcall._backoff._LONG_BACKOFF", 0.1)
     def test_a_refusal_does_not_discard_a_newer_value(self):
         def refuse(send):
             self.update("2")
