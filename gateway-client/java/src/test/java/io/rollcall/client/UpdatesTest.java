@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.rollcall.client.internal.session.RegisteredSession;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.RegisterNodeResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -24,9 +25,12 @@ class UpdatesTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final RecordingSessionListener listener = new RecordingSessionListener();
     private final AtomicReference<Runnable> afterHeartbeat = new AtomicReference<>(() -> {});
+    private final AtomicReference<Runnable> afterRegistration = new AtomicReference<>(() -> {});
     private final ReplyTap tap = reply -> {
         if (reply instanceof HeartbeatResponse) {
             afterHeartbeat.getAndSet(() -> {}).run();
+        } else if (reply instanceof RegisterNodeResponse) {
+            afterRegistration.getAndSet(() -> {}).run();
         }
     };
     private final GatewayClient client = GatewayClient.builder()
@@ -85,6 +89,16 @@ class UpdatesTest {
         runFor(Duration.ofMinutes(1));
 
         assertThat(gateway.incarnations(7)).hasSize(2);
+    }
+
+    @Test
+    void aDescriptionThatIsSetWhileAnUpdateIsInFlight_isSentAfterward() {
+        afterRegistration.set(() -> session.update(step(2)));
+
+        session.update(step(1));
+        runFor(Duration.ZERO);
+
+        assertThat(listedStep()).isEqualTo(2);
     }
 
     @Test

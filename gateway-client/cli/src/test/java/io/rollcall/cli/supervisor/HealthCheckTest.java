@@ -52,6 +52,15 @@ class HealthCheckTest {
     }
 
     @Test
+    void onlyConsecutiveFailures_makeAServerUnready() throws InterruptedException {
+        for (int round = 0; round < 3; round++) {
+            assertThat(isReadyAfter(1, "true")).isTrue();
+            assertThat(isReadyAfter(2, "false")).isTrue();
+        }
+        assertThat(isReadyAfter(1, "false")).isFalse();
+    }
+
+    @Test
     void aLostQuorum_unlistsAtOnce_butAllowsARecoveryOnlyAfterThreeReports() throws InterruptedException {
         isReadyAfter(1, "true");
         for (int reports = 1; reports <= 3; reports++) {

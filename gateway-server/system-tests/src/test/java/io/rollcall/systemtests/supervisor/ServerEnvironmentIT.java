@@ -48,7 +48,7 @@ class ServerEnvironmentIT {
 
         // The comparison prints only the differences, so that the test's own environment is not logged.
         List<String> output = run(
-                "unset LC_ALL; sh -c env | sort >expected; NOTIFY_SOCKET=/missing",
+                "unset LC_ALL; sh -c env | sort >expected; NOTIFY_SOCKET=/missing ROLLCALL_JOIN_TOKEN=' '",
                 "sh -c 'env | sort | comm -3 expected -'");
 
         assertThat(output)

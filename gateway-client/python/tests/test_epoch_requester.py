@@ -1,0 +1,43 @@
+"""Tests when a joining node reports that the expired members are gone, with a manually advanced clock."""
+
+import socket
+import unittest
+from types import SimpleNamespace
+from unittest import mock
+
+from harness import reserve_ports
+from rollcall._epoch_requester import EpochRequester, _Wait
+from rollcall.v1 import gateway_pb2 as pb
+
+NODE_TIMEOUT = 300
+PROBE_ID = 42
+
+
+class EpochRequesterTest(unittest.TestCase):
+    def setUp(self):
+        self.now, self.port, self.requests = 0, reserve_ports(), []
+        clock = mock.patch("rollcall._epoch_requester.time", SimpleNamespace(monotonic=lambda: self.now))
+        clock.start()
+        self.addCleanup(clock.stop)
+        loop = SimpleNamespace(node_id=2, connected_for=0, registration=SimpleNamespace(node_timeout=NODE_TIMEOUT))
+        self.requester = EpochRequester(SimpleNamespace(call=self.demand_probe), loop, lambda: None)
+        self.requester._wait = _Wait(incarnation=1, has_live_member=False)
+
+    def demand_probe(self, _method, request):
+        self.requests.append(request)
+        member = pb.ProbeTarget(node_id=1, host="127.0.0.1", port=self.port)
+        return pb.RequestEpochResponse(probe_id=PROBE_ID, to_probe=[member])
+
+    def reports_member_gone_at(self, seconds):
+        self.now = seconds
+        self.requester._request(self.requester._wait)
+        return self.requests[-1].probe_id == PROBE_ID
+
+    def test_b4_a_member_that_never_accepted_a_probe_is_reported_at_once(self):
+        self.assertTrue(self.reports_member_gone_at(0))
+
+    def test_b4_a_member_that_accepted_a_probe_is_reported_only_after_a_node_timeout(self):
+        with socket.create_server(("127.0.0.1", self.port)):
+            self.assertFalse(self.reports_member_gone_at(10))
+        self.assertFalse(self.reports_member_gone_at(10 + NODE_TIMEOUT - 1))
+        self.assertTrue(self.reports_member_gone_at(10 + NODE_TIMEOUT))
