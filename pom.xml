@@ -47,19 +47,22 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.8</nullaway.version>
 
+    <!-- scripts/lint compiles into another directory. -->
+    <build.subdirectory>target</build.subdirectory>
+
     <!-- Test JVMs run without the optimizing JIT compiler and use the serial garbage collector instead of G1. Most
          test code runs only a few times, so the defaults would cost more CPU time than they save.
          The larger initial heap and metaspace save collections, and the larger code cache saves recompilation. -->
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m</test.jvm.tuning>
-    <!-- JVM options that only some hosts support. They are set by scripts/test. -->
+    <!-- JVM options that depend on the host and on the tier of tests. They are set by scripts/test. -->
     <test.jvm.host/>
     <!-- Additional JVM options for tests. A module overrides this property if its tests need any. -->
     <test.jvm.flags/>
     <!-- The number of JVMs that run a module's test classes in parallel. -->
     <test.jvms>1</test.jvms>
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
-    <!-- Tests tagged "long" are skipped by default. scripts/test overrides this property when asked to run them. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- Plain Maven runs the tests that CI runs on each push. scripts/test selects the tags itself. -->
+    <excludedGroups>long | release</excludedGroups>
     <!-- The JVM option that loads the JaCoCo agent. It is empty unless the coverage profile is active. -->
     <coverage.agent/>
     <!-- The Java client and the modules that it needs set this to false, to get sources and Javadoc in a release. -->
@@ -569,6 +572,7 @@
   </dependencies>
 
   <build>
+    <directory>${project.basedir}/${build.subdirectory}</directory>
     <finalName>${project.artifactId}</finalName>
     <pluginManagement>
       <plugins>
@@ -611,12 +615,41 @@
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.0</version>
+          <dependencies>
+            <dependency>
+              <!-- This makes the build download the provider. The concurrent phases of scripts/test would otherwise
+                   download it together, and Maven 3.8 does not lock its local repository. -->
+              <groupId>org.apache.maven.surefire</groupId>
+              <artifactId>surefire-junit-platform</artifactId>
+              <version>3.6.0</version>
+            </dependency>
+          </dependencies>
           <configuration>
             <systemPropertyVariables>
               <!-- Keep ArchUnit from loading classes from other jars. That is slow, and our architecture rules need
                    only the package names of those classes. -->
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
             </systemPropertyVariables>
+            <environmentVariables>
+              <!-- Some tests expect the English error messages of the C library. -->
+              <LANGUAGE>en</LANGUAGE>
+            </environmentVariables>
+            <!-- A developer's own settings would change the programs under test, or add lines to their output. -->
+            <excludedEnvironmentVariables>
+              <variable>ROLLCALL_ADMIN</variable>
+              <variable>ROLLCALL_CREDENTIALS</variable>
+              <variable>ROLLCALL_TARGET</variable>
+              <variable>ROLLCALL_SERVER_NAME</variable>
+              <variable>ROLLCALL_JOIN_TOKEN</variable>
+              <variable>ROLLCALL_JAVA_HOME</variable>
+              <variable>ROLLCALL_JAVA_OPTS</variable>
+              <variable>ROLLCALL_WRAPPER</variable>
+              <variable>JAVA_OPTS</variable>
+              <variable>JAVA_TOOL_OPTIONS</variable>
+              <variable>JDK_JAVA_OPTIONS</variable>
+              <variable>_JAVA_OPTIONS</variable>
+              <variable>NOTIFY_SOCKET</variable>
+            </excludedEnvironmentVariables>
             <forkCount>${test.jvms}</forkCount>
             <argLine>@{coverage.agent} -Xmx2g ${test.jvm.tuning} ${test.jvm.host} ${test.jvm.flags}</argLine>
             <reportsDirectory>${test.reports}</reportsDirectory>
@@ -805,7 +838,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(generated|jte).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/${build.subdirectory}/(generated|jte).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

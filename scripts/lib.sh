@@ -38,6 +38,18 @@ is_installed() {
   [[ $(dpkg-query -W -f '${Status}' "$1" 2>/dev/null) == *" installed" ]]
 }
 
+# has_packages CHECK PACKAGE...: succeeds if each Debian package, or a program of that name, is installed. Otherwise it
+# reports that CHECK is skipped, in the form that scripts/test collects.
+has_packages() {
+  local package
+  for package in "${@:2}"; do
+    command -v "$package" >/dev/null || is_installed "$package" || {
+      echo "Skipped $1: $package is missing (on Debian or Ubuntu: apt-get install ${*:2})"
+      return 1
+    }
+  done
+}
+
 may_install() {
   [[ -e /etc/debian_version && $(id -u) == 0 ]] && command -v apt-get >/dev/null
 }
@@ -162,7 +174,7 @@ need_maven() {
 # --- Building
 
 # The stamp file records the last successful build. The file's modification time is the time at which that build
-# started. The file contains "checked" if the build ran static analysis, and "unchecked" if not.
+# started.
 STAMP=$ROOT/target/built
 
 # Succeeds if the programs have been built and their sources have not changed since. The timestamps of directories are
@@ -177,11 +189,8 @@ is_built() {
     \( -name pom.xml -o -path './.mvn/*' -o -path '*/src/main' -o -path '*/src/main/*' \) -newer "$STAMP" -print) ]]
 }
 
-# stamped_build KIND MAVEN_OPTION...: runs "mvn package", and records a successful build in the file $STAMP. KIND is
-# "checked" if the build runs static analysis, and "unchecked" if not.
+# stamped_build MAVEN_OPTION...: runs "mvn package", and records a successful build in the file $STAMP.
 stamped_build() {
-  local kind=$1
-  shift
   mkdir -p "$ROOT/target"
   # Empty the target/lib directories if a POM may have changed. Maven copies dependencies into these directories, but
   # never deletes the jar of a dependency that was removed or upgraded.
@@ -190,7 +199,7 @@ stamped_build() {
   fi
   rm -f "$STAMP"
   # Create the new stamp file before the build starts, so that a source file edited during the build counts as changed.
-  echo "$kind" >"$STAMP.new"
+  touch "$STAMP.new"
   mvn -B package "$@" && mv "$STAMP.new" "$STAMP"
 }
 
@@ -213,7 +222,7 @@ build_with_progress() {
     progress=$!
     trap 'kill "$progress" 2>/dev/null || true' EXIT
     trap 'exit 130' INT TERM
-    stamped_build unchecked -T 2 -Dmaven.test.skip -DskipChecks "$@" >"$log" 2>&1 9<&- && exit
+    stamped_build -T 2 -Dmaven.test.skip -DskipChecks "$@" >"$log" 2>&1 9<&- && exit
     grep -E '^\[(ERROR|FATAL)\]' "$log" | head -n 20 >&2
     die "the build failed. The full log is $log"
   ) 9<pom.xml || exit 1
@@ -336,8 +345,8 @@ list_gateway_classes() {
 # --- The Python client
 
 # The Debian packages with which the tests build and run it.
+# shellcheck disable=SC2034 # The scripts that source this file read the variable.
 PYTHON_PACKAGES="python3-venv python3-setuptools python3-wheel python3-grpcio python3-protobuf python3-cryptography"
-PYTHON_PACKAGES+=" protobuf-compiler libprotobuf-dev"
 
 # install_python_client DIR: builds the Python client's sdist and wheel in DIR, and installs the wheel there by running
 # the commands from the client's README. Only Debian's Python is in PATH, so that neither step can use protoc, and pip

@@ -23,13 +23,20 @@ jobs:
           names=$(scripts/test --list-parts)
           echo "parts=$(jq --compact-output --null-input --raw-input '[inputs]' <<<"$names")" >>"$GITHUB_OUTPUT"
 
+  build:
+    uses: ./.github/workflows/test-job.yml
+    with:
+      name: build
+      arguments: --all --build-only
+
   test:
     name: ${{ matrix.part }}
-    needs: list
+    needs: [list, build]
     strategy:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
-    uses: ./.github/workflows/test.yml
+    uses: ./.github/workflows/test-job.yml
     with:
-      part: ${{ matrix.part }}
+      name: ${{ matrix.part }}
+      arguments: --all --no-build --part ${{ matrix.part }}

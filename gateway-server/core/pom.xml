@@ -13,8 +13,6 @@
   <properties>
     <!-- Lincheck needs access to JDK internals. -->
     <test.jvm.flags>--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-exports java.base/jdk.internal.util=ALL-UNNAMED --add-exports java.base/sun.security.action=ALL-UNNAMED</test.jvm.flags>
-    <!-- Each further JVM spends about 15 s of CPU time on loading and compiling the same classes. -->
-    <test.jvms>2</test.jvms>
   </properties>
 
   <dependencies>

@@ -17,7 +17,6 @@
     <!-- The tests run gateways inside the test JVM, so give that JVM the same options as a released gateway. -->
     <!-- The last three options restore defaults, because a test JVM runs many gateways and has no optimizing compiler. -->
     <test.jvm.flags>@../app/jvm.options -XX:MaxNewSize=680m -XX:C1MaxInlineLevel=9 -XX:C1MaxInlineSize=35</test.jvm.flags>
-    <test.jvms>2</test.jvms>
   </properties>
 
   <dependencies>

@@ -59,6 +59,12 @@ def long_form(test):
     return test if LONG else None
 
 
+def e2e(test):
+    """Moves a test or a class that is slow, or needs another program, from the default run to the part e2e."""
+    test.tier = "e2e"
+    return test
+
+
 def within(seconds: float) -> float:
     """Returns a test's time limit: ``seconds`` under scripts/test --all, and the long TIMEOUT otherwise."""
     return seconds if LONG else TIMEOUT
@@ -184,10 +190,10 @@ def untrusted_files() -> DevCerts:
 def _class_archive() -> List[str]:
     """Returns the JVM options that make a gateway start faster by using a class data sharing (CDS) archive.
 
-    Creates the archive if necessary.
+    Only the long tests start enough gateways to make up for creating the archive. The others use it if it exists.
     """
-    script = 'source "$1"; archive_gateway_classes >&2; use_class_archive "$GATEWAY"; '
-    script += 'printf "%s\\n" "${CLASS_ARCHIVE[@]}"'
+    script = 'source "$1"; ' + ("archive_gateway_classes >&2; " if LONG else "")
+    script += 'use_class_archive "$GATEWAY"; printf "%s\\n" "${CLASS_ARCHIVE[@]}"'
     command = ["bash", "-c", script, "bash", str(ROOT / "scripts" / "lib.sh")]
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines()
 

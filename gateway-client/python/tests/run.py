@@ -1,30 +1,27 @@
-"""Runs the tests for scripts/test: run.py REPORTS_DIR [TEST]...
+"""Runs the tests for scripts/test-python: run.py TIER[,TIER]... LOG_DIRECTORY [TEST]...
 
-Writes one log file per test into REPORTS_DIR, and appends one line per test to REPORTS_DIR/results, in the format that
-scripts/test describes. A failed test does not change the exit code.
+The tiers are default, e2e and long. Each test gets a log file, which includes the output of its gateways.
 
 The tests run sequentially, so that they can share gateways. Starting a gateway takes longer than most tests do.
 """
 
+import functools
 import logging
+import os
 import sys
-import traceback
 import unittest
 from pathlib import Path
 
 
-class Report(unittest.TestResult):
-    def __init__(self, directory):
-        super().__init__()
+class LoggingResult(unittest.TextTestResult):
+    def __init__(self, directory, *arguments, **options):
+        super().__init__(*arguments, **options)
         self._directory = directory
-        self._handler = None
-
-    def _log(self, test):
-        return self._directory / f"{_name(test).replace('#', '.')}.log"
+        self._handler = logging.NullHandler()
 
     def startTest(self, test):
         super().startTest(test)
-        self._handler = logging.FileHandler(self._log(test))
+        self._handler = logging.FileHandler(self._directory / f"{test.id()}.log")
         self._handler.setFormatter(logging.Formatter("%(asctime)s %(levelname)s %(name)s %(message)s"))
         logging.root.addHandler(self._handler)
 
@@ -33,44 +30,36 @@ class Report(unittest.TestResult):
         self._handler.close()
         super().stopTest(test)
 
-    def _record(self, outcome, test, message=""):
-        message = message.strip().replace("\t", " ").replace("\n", "\\n")
-        with open(self._directory / "results", "a", encoding="utf-8") as results:
-            print(outcome, _name(test), message, self._log(test), sep="\t", file=results)
 
-    def addSuccess(self, test):
-        self._record("passed", test)
+class TierLoader(unittest.TestLoader):
+    """Loads the tests of the given tiers. It need not filter the long ones, because ``long_form`` removes them."""
 
-    def addSkip(self, test, reason):
-        self._record("skipped", test, reason)
+    def __init__(self, tiers):
+        super().__init__()
+        self._tiers = tiers
 
-    def addFailure(self, test, err):
-        with open(self._log(test), "a", encoding="utf-8") as log:
-            traceback.print_exception(*err, file=log)
-        self._record("failed", test, "".join(traceback.format_exception_only(*err[:2])))
-
-    addError = addFailure
-
-    def addSubTest(self, test, subtest, err):
-        if err is not None:
-            self.addFailure(test, err)
+    def getTestCaseNames(self, case):
+        class_tier = getattr(case, "tier", "default")
+        names = super().getTestCaseNames(case)
+        return [name for name in names if getattr(getattr(case, name), "tier", class_tier) in self._tiers]
 
 
-def _name(test):
-    """Returns the test's name as Class#test.
-
-    For a failure outside any test, returns unittest's description instead, such as "setUpClass (module.Class)".
-    """
-    return "#".join(test.id().split(".")[-2:]) if isinstance(test, unittest.TestCase) else test.id()
-
-
-def main(reports, *names):
-    loader = unittest.defaultTestLoader
+def main(tier_list, log_directory, *names):
+    tiers = tier_list.split(",")
+    os.environ["ROLLCALL_ALL"] = str("long" in tiers).lower()
+    # The harness also uses the default loader, to count the namespaces that the tests need.
+    loader = unittest.defaultTestLoader = TierLoader(tiers)
     tests = loader.loadTestsFromNames(names) if names else loader.discover(str(Path(__file__).parent))
     if not tests.countTestCases():
         sys.exit("No tests were found.")
+
+    logs = Path(log_directory).resolve()
+    logs.mkdir(parents=True, exist_ok=True)
     logging.root.setLevel(logging.INFO)
-    tests.run(Report(Path(reports).resolve()))
+    result = unittest.TextTestRunner(verbosity=2, resultclass=functools.partial(LoggingResult, logs)).run(tests)
+    for test, reason in result.skipped:
+        print(f"Skipped {test.id()}: {reason}")
+    sys.exit(0 if result.wasSuccessful() else 1)
 
 
 if __name__ == "__main__":

@@ -20,6 +20,7 @@ from harness import (
     Gateway,
     GatewayCase,
     await_heartbeats,
+    e2e,
     eventually,
     long_form,
     untrusted_files,
@@ -132,6 +133,7 @@ class EnrollmentTest(GatewayCase):
             old.fields = {"identity": f"node/{node_id}", "enroll_addresses": [f"localhost:{self.gateway.enroll_port}"]}
             return self.enroll(old.token.replace(".alpha.", f".{self.name}."), name)
 
+    @e2e
     @cases("enroll-again")
     def test_enrolling_again(self, history, kind, expected):
         self.node_id = node_id = getattr(self, "node_id", 10) + 1

@@ -17,7 +17,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from unittest import mock
 
-from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, eventually, long_form, reserve_ports
+from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, e2e, eventually, long_form, reserve_ports
 
 EXAMPLE = ROOT / "gateway-client" / "examples" / "gossip-learning"
 NODE_IDS = range(4)
@@ -27,6 +27,7 @@ NODE_IDS = range(4)
     find_spec("numpy") and find_spec("pysyncobj"),
     "NumPy or PySyncObj is missing (on Debian or Ubuntu: apt-get install python3-numpy python3-pysyncobj)",
 )
+@e2e
 class GossipLearningTest(GatewayCase):
     def setUp(self):
         super().setUp()

@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from harness import needs, untrusted_files
+from harness import e2e, needs, untrusted_files
 from rollcall import CredentialsError, GatewayClient, GatewayError, NodeCredentials
 from rollcall._certificate import certificates
 from rollcall._connections import preference_order
@@ -109,6 +109,7 @@ class CredentialsTest(unittest.TestCase):
             key = openssl("x509", "-noout", "-pubkey", text=certificate.pem)
             self.assertEqual(base64.b64decode(key.split("-----")[2]), certificate.public_key_info)
 
+    @e2e
     def test_the_local_address_follows_the_route_to_the_gateway(self):
         try:
             socket.create_server(("::1", 0), family=socket.AF_INET6).close()

@@ -13,7 +13,18 @@ import threading
 import time
 from pathlib import Path
 
-from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, code_blocks, eventually, interruptible, long_form, needs
+from harness import (
+    ROOT,
+    SHORT_LEASES,
+    TIMEOUT,
+    GatewayCase,
+    code_blocks,
+    e2e,
+    eventually,
+    interruptible,
+    long_form,
+    needs,
+)
 from rollcall import enroll
 
 CLIENTS = ROOT / "gateway-client"
@@ -28,6 +39,7 @@ needs_go = needs(
 )
 
 
+@e2e
 class OutsideProjectTest(GatewayCase):
     def setUp(self):
         super().setUp()

@@ -10,7 +10,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import ROOT, needs
+from harness import ROOT, e2e, needs
 from rollcall.v1 import gateway_pb2
 
 PROJECT = ROOT / "gateway-client" / "python"
@@ -33,6 +33,7 @@ class DistributionTest(unittest.TestCase):
         self.assertFalse(".RegisterExtension(" in inspect.getsource(gateway_pb2))
 
 
+@e2e
 class ToolsTest(unittest.TestCase):
     def setUp(self):
         directory = tempfile.TemporaryDirectory()

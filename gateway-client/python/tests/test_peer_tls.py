@@ -22,7 +22,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtendedKeyUsageOID
 from grpc.experimental.session_cache import ssl_session_cache_lru
 
-from harness import TIMEOUT, GatewayCase, Relay, eventually, long_form
+from harness import TIMEOUT, GatewayCase, Relay, e2e, eventually, long_form
 from rollcall import CredentialsError, enroll
 from rollcall._credentials import read_certificates
 from rollcall._test_issuer import Issuer
@@ -145,6 +145,7 @@ class TransportTests:
         self.reconnect(relay, send, b"2")
         self.assert_refused(self.intruder(retired, first), 1, relay.port, handshake="verify failed")
 
+    @e2e
     def test_a_node_joins_after_three_renewals_and_a_ca_rotation_while_traffic_continues(self):
         self.join_after_renewals_and_a_rotation(lambda *directories: list(map(renew_now, directories)))
 

@@ -16,7 +16,7 @@ from types import SimpleNamespace
 from unittest import mock
 
 import rollcall
-from harness import SHORT_LEASES, TIMEOUT, GatewayCase, cluster_health, eventually, long_form
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, cluster_health, e2e, eventually, long_form
 from rollcall._presence import Peer, Prober, Responder, answer_of
 from rollcall._rendezvous import ClosedError, Job, Rendezvous
 from rollcall._rounds import RUNNING, WAITING, AgentState, holders, incumbents, queue
@@ -197,6 +197,7 @@ class RendezvousTest(AgentCase):
             self.assertEqual(0, starting.result(TIMEOUT).node_id)
 
 
+@e2e
 class OutageTest(AgentCase):
     OPTIONS = SHORT_LEASES
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from unittest import mock
 
 from fake_gateway import FakeGateway
-from harness import TIMEOUT, untrusted_files
+from harness import TIMEOUT, e2e, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, EpochFile, GatewayClient, enroll
 from rollcall._files import read_file
 from test_enrollment_faults import FakeEnrollmentCase, read_only
@@ -24,6 +24,7 @@ def shell(directory, command):
     subprocess.run(["sh", "-ec", 'give() { chown -h 65534 "$@"; }; ' + command], cwd=directory, check=True)
 
 
+@e2e
 @unittest.skipUnless(os.geteuid() == 0, "giving files to another user needs root")
 class RootTest(FakeEnrollmentCase):
     def enroll(self, directory):

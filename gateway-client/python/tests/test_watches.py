@@ -5,13 +5,14 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from harness import SHORT_LEASES, TIMEOUT, GatewayCase, eventually, untrusted_files, within
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, e2e, eventually, untrusted_files, within
 from rollcall import EpochEndedError, GatewayError, WatchListener
 from rollcall._watch import _ViewBuilder
 from test_sessions import RecordingListener
 
 
 class WatchTest(GatewayCase):
+    @e2e
     def test_watch_delivers_each_view_once_across_a_restart(self):
         gateway = self.shared()
         listener = RecordingListener()

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
@@ -13,6 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
  * independent of the code that validates them.
  */
 @AnalyzeClasses(packages = "io.rollcall.devcerts", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("lint")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule packages_haveNoCycles =

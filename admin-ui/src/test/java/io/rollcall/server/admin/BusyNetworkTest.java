@@ -29,6 +29,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that unauthenticated clients take turns by network (I4). The work for one network blocks until the test releases
  * it, so no result depends on speed. PROXY headers supply the addresses.
  */
+@Tag("e2e")
 class BusyNetworkTest {
     private static final String BUSY = "192.0.2.1";
     private static final String OTHER = "192.0.2.2";

@@ -33,6 +33,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
  * freeze the clock so that no timeout can free a blocked thread. A separate system test checks the same behavior
  * against a complete gateway with a real clock.
  */
+@Tag("e2e")
 class SlowClientsTest {
     private static final int THREADS = 10;
     private static final int CLIENTS = THREADS + 2;

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.PrintStream;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 
 /** Checks that the command line uses the client's API and few of its internals. Only two classes may depend on gRPC directly. */
 @AnalyzeClasses(packages = "io.rollcall.cli", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("lint")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule cli_dependsOnlyOnTheClientApi = classes()

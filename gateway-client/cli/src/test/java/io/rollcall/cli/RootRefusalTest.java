@@ -12,12 +12,14 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that root refuses another user's paths. {@code RootIT} has the controls, which run the printed commands. */
+@Tag("e2e")
 class RootRefusalTest {
     private static final String JOIN_TOKEN = "rollcall1.YQ.alpha." + "p".repeat(43) + ".abcdefghijkl." + "s".repeat(43);
 

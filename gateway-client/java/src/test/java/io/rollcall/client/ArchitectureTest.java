@@ -6,11 +6,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Checks that the internal packages have no cycles, and that the client depends only on permitted libraries. */
 @AnalyzeClasses(packages = "io.rollcall.client", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("lint")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule internalPackages_haveNoCycles =

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>A failure reports the seed of the run. Use {@code -Drollcall.seed=…} to repeat only that run.
  */
+@Tag("e2e")
 class RandomWalkTest {
     private static final int RUNS = 300;
     private static final int STEPS = 60;

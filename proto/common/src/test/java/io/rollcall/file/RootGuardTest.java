@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests races and unusual paths. The layouts of credentials directories are in {@code client-cases.txt}. */
+@Tag("e2e")
 class RootGuardTest {
     private static final int USER_WITHOUT_ACCOUNT = 54_321;
 

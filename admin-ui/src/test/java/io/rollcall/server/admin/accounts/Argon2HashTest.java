@@ -6,6 +6,7 @@ import com.password4j.Argon2Function;
 import com.password4j.Password;
 import com.password4j.types.Argon2;
 import java.security.SecureRandom;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,14 @@ class Argon2HashTest {
             assertThat(hash.matches(PASSWORD + " ")).as(stored).isFalse();
             assertThat(hash.format()).isEqualTo(stored);
         }
+    }
+
+    @Test
+    void aNewHash_andTheDecoy_haveTheCostThatOwaspRecommends() {
+        SecureRandom random = new SecureRandom();
+
+        assertThat(List.of(Argon2Hash.of(PASSWORD, random), Argon2Hash.decoy(random)))
+                .allSatisfy(hash -> assertThat(hash.format()).startsWith("$argon2id$v=19$m=19456,t=2,p=1$"));
     }
 
     @Test

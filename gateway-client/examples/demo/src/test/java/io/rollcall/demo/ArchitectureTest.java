@@ -5,11 +5,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Checks that the demo uses only the public APIs of the client and its adapters, as a user's application would. */
 @AnalyzeClasses(packages = "io.rollcall.demo", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("lint")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule packages_haveNoCycles =

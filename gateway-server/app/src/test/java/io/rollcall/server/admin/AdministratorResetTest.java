@@ -10,9 +10,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the gateway's side of {@code rollcall-gateway reset-admin-password}. */
+@Tag("e2e")
 class AdministratorResetTest extends GatewayConsoleTest {
     private static final String NEW_PASSWORD = "correct horse battery";
 

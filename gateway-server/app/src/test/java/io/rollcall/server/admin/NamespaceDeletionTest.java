@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the deletion of a managed namespace through the API. */
+@Tag("e2e")
 class NamespaceDeletionTest extends GatewayConsoleTest {
     private String token;
 

@@ -33,11 +33,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the node list and its actions. The namespace alpha is managed, and the namespace files has an external CA. */
+@Tag("e2e")
 class NodeListTest extends GatewayConsoleTest {
 
     private TestEnrollment enrollment;

@@ -16,12 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the users of one namespace cannot exhaust the console. {@code ConsoleFloodIT} repeats the main cases at
  * full size against a complete gateway.
  */
+@Tag("e2e")
 class SignedInClientsTest extends GatewayConsoleTest {
     private static final String NODES = "/api/v1/namespaces/alpha/nodes";
 

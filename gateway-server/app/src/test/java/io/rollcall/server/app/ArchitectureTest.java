@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
 
 /** Enforces the allowed dependencies between the server's packages. */
 @AnalyzeClasses(packages = "io.rollcall.server", importOptions = ArchitectureTest.MainClasses.class)
+@ArchTag("lint")
 class ArchitectureTest {
     /** Classes that read method options from the protobuf descriptors but never handle messages. */
     private static final Set<String> DESCRIPTOR_READERS =

@@ -7,9 +7,11 @@ import io.rollcall.server.testing.SourceFiles.SourceFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An installed Rollcall has neither the checkout's scripts nor its development certificates. */
+@Tag("lint")
 class CheckoutReferencesTest {
     private static final Pattern CHECKOUT_ONLY = Pattern.compile("\\bscripts/|dev-certs");
 

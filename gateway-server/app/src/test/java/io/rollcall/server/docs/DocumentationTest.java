@@ -17,12 +17,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Verifies that the links in the documentation resolve. Also verifies that every documentation page and guarantee ID
  * that the code mentions actually exists.
  */
+@Tag("lint")
 class DocumentationTest {
     private static final int MAX_README_WORDS = 900;
 
@@ -33,6 +35,10 @@ class DocumentationTest {
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
     private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPSH]\\d)[),]");
     private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d)\\*\\*");
+    private static final Pattern TESTED_GUARANTEES = Pattern.compile("void ((?:[a-z]\\d_)+)");
+    private static final Pattern TAG_OF_ANOTHER_TIER = Pattern.compile("@Tag\\(\"(?!etcd)");
+    private static final Pattern CLASS_OF_ANOTHER_TIER =
+            Pattern.compile("(?m)^" + TAG_OF_ANOTHER_TIER.pattern() + "|extends ChromiumIT");
     private static final Pattern TEST_LINK = Pattern.compile("\\[`(\\w+)`]\\([^)]*/src/test/[^)]*/\\1\\.java\\)");
     private static final Pattern UNCHECKED_DIRECTORY = Pattern.compile("\\$\\{?\\w+_DIR}?\"?/");
 
@@ -94,16 +100,34 @@ class DocumentationTest {
 
     @Test
     void guaranteesThatTheCodeCites_areDefined() throws IOException {
-        Set<String> defined = DEFINED_GUARANTEE
-                .matcher(Files.readString(Checkout.path("docs/guarantees.md")))
-                .results()
-                .map(id -> id.group(1))
-                .collect(toSet());
         Set<String> cited = filesEndingWith(".java")
                 .flatMap(file -> CITED_GUARANTEE.matcher(file.text()).results())
                 .map(id -> id.group(1))
                 .collect(toSet());
-        assertThat(cited).contains("B1", "T2").isSubsetOf(defined);
+        assertThat(cited).contains("B1", "T2").isSubsetOf(definedGuarantees());
+    }
+
+    /** The name of a test starts with the IDs of its guarantees. A blank line precedes each method's annotations. */
+    @Test
+    void everyGuarantee_hasATestInTheDefaultRun() throws IOException {
+        Set<String> tested = Stream.concat(filesEndingWith("Test.java"), filesEndingWith("IT.java"))
+                .map(SourceFile::text)
+                .filter(source -> !CLASS_OF_ANOTHER_TIER.matcher(source).find())
+                .flatMap(source -> Stream.of(source.split("\n\n", -1)))
+                .filter(method -> !TAG_OF_ANOTHER_TIER.matcher(method).find())
+                .flatMap(method -> TESTED_GUARANTEES.matcher(method).results())
+                .flatMap(ids -> Stream.of(ids.group(1).toUpperCase(Locale.ROOT).split("_", -1)))
+                .collect(toSet());
+
+        assertThat(definedGuarantees()).contains("B1", "S5").isSubsetOf(tested);
+    }
+
+    private static Set<String> definedGuarantees() throws IOException {
+        return DEFINED_GUARANTEE
+                .matcher(Files.readString(Checkout.path("docs/guarantees.md")))
+                .results()
+                .map(id -> id.group(1))
+                .collect(toSet());
     }
 
     /** In a shell that lacks the variable, {@code mv "$DATA_DIR"/*} moves everything in the root directory. */

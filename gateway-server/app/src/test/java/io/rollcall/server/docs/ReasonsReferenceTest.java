@@ -15,12 +15,14 @@ import java.nio.file.Files;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Verifies that the documentation tables of error reasons, handshake failures and alarms are up to date. The tables are
  * generated from the Javadoc of the corresponding enum constants.
  */
+@Tag("lint")
 class ReasonsReferenceTest {
     private static final String CORE = "gateway-server/core";
 

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Operators search the troubleshooting guide for a message, so the guide must follow when a message is reworded. */
+@Tag("lint")
 class TroubleshootingTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^\\s*(/?\\*|//|#).*");

@@ -12,10 +12,12 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests what the pages for accounts show before and after access is taken away. */
+@Tag("e2e")
 class AccountRemovalIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(GatewayBuilder::enrollment);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a destructive command says what it will stop, and changes nothing unless it is confirmed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("e2e")
 class DestructiveCommandsIT {
 
     @RegisterExtension

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the OpenAPI document against the console's routes. The console's backend is a fake, because that fills the
  * lists and optional fields which a healthy gateway leaves empty.
  */
+@Tag("e2e")
 class OpenApiIT {
 
     private static final String API = " /api/v1";

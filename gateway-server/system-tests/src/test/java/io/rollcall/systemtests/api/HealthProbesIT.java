@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +27,6 @@ class HealthProbesIT {
     private Path dir;
 
     @Test
-    @Tag("quick")
     void d3_whileTheStoreFails_theGatewayIsLive_butNotReady() throws Exception {
         StoreFaults faults = new StoreFaults();
         try (InProcessGateway gateway =

@@ -35,6 +35,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a gateway and nodes that use only IPv6. Wherever the gateway reports an IPv6 address, the address must be in
  * brackets if a port follows, and without brackets otherwise.
  */
+@Tag("e2e")
 class Ipv6IT {
     @BeforeEach
     void requireIpv6() throws IOException {

@@ -69,7 +69,6 @@ class LeasesIT {
     }
 
     @Test
-    @Tag("quick")
     void t1_t2_aSilentNode_isSuspected_thenExpiresOnTimeAndPermanently(@TempDir Path dir) throws Exception {
         try (InProcessGateway gateway = startFrozen(dir, SHORT_TIMES);
                 MemberChannel node = NodeCalls.node(gateway, 1)) {

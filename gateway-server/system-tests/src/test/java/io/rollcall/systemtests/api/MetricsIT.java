@@ -17,12 +17,10 @@ import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the metrics that a scraper receives after a node has made some calls. */
-@Tag("quick")
 class MetricsIT {
     @TempDir
     private Path dir;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restarts a small tenant's nodes while other tenants take all the memory or connections that they can get. */
 @Timeout(600)
+@Tag("e2e")
 class SmallTenantIT {
     private static final String EXHAUSTED = "RESOURCE_EXHAUSTED MEMORY_BUDGET_EXHAUSTED";
 

@@ -153,7 +153,6 @@ class WatchIT {
     }
 
     @Test
-    @Tag("quick")
     void onShutdown_watchersAreNotified_andTheGatewayDoesNotWaitForThem() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, GatewayBuilder.NO_RATE_LIMITS);
                 MemberChannel admin = operator(gateway, "alpha")) {

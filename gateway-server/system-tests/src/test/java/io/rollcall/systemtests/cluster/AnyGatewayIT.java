@@ -250,6 +250,7 @@ class AnyGatewayIT {
      * call deadline is shorter than that lease, so the calls would time out if the takeover waited.
      */
     @Test
+    @Tag("e2e")
     void t1_b2_d1_whenTheOwnerIsKilled_callsWaitForTheNewOwner_andNoHeartbeatIsLost() throws Exception {
         try (GatewayProcess first = first(dir).startProcess();
                 InProcessGateway other = startFrozen(second(first, dir));

@@ -72,6 +72,7 @@ class ApplyIT {
     }
 
     @Test
+    @Tag("e2e")
     void i2_anAppliedCrl_cutsANodeOffAtAllGateways_alsoAfterARestore() throws Exception {
         revokeAndRestore(crl(2, List.of(1)));
     }

@@ -87,6 +87,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("e2e")
     void gatewaysThatStartTogether_writeOnePasswordFile_whichAChangeAtEitherGatewayDeletes() throws Exception {
         GatewayBuilder a = first(dir);
         a.arguments(); // Issues the certificates that both gateways use.
@@ -117,6 +118,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("e2e")
     void oneSignIn_opensTheConsoleOfEveryGateway() throws Exception {
         try (InProcessGateway first = first(dir).start();
                 InProcessGateway standby = second(first, dir, "--console-url", "https://b.example/")

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the gateway against an etcd that requires a client certificate and has authentication enabled. */
+@Tag("e2e")
 class EtcdAccessIT {
     @Test
     void aGateway_authenticatesWithCertificateAndPassword_andNeedsOnlyItsKeyPrefix(@TempDir Path dir) throws Exception {

@@ -24,10 +24,12 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks nodes out of a real gateway in different ways, and checks that the console's advice matches each cause. */
+@Tag("e2e")
 class AdviceIT {
     @Test
     @SuppressWarnings("try") // The clients only have to stay connected.

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Base class for browser tests. Each test gets a Chromium tab and a new gateway. */
 @Tag("browser")
+@Tag("e2e")
 abstract class ChromiumIT {
     static final List<String> NAMESPACES = List.of("alpha", "orders-raft", "vision-train");
     static final boolean ALL = Boolean.getBoolean("rollcall.all");

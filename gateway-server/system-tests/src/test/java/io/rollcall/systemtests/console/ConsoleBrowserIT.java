@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of stopping it gracefully.
  */
 @Tag("browser")
+@Tag("e2e")
 class ConsoleBrowserIT {
     @RegisterExtension
     static final ConsoleBrowser BROWSER = new ConsoleBrowser();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a viewer of a large namespace cannot disturb another tenant by leaving responses unread. The default run
+ * Tests that a viewer of a large namespace cannot disturb another tenant by leaving responses unread. The part e2e
  * covers the same limits with {@code SignedInClientsTest}.
  */
 @Tag("long")

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an administrator's first visit in Chromium, with a real gateway and nodes in two namespaces. */
 @Tag("browser")
+@Tag("e2e")
 class ConsoleIT {
     private static final long INCARNATION = 1;
 

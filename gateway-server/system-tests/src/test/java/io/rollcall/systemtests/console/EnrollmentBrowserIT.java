@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes a managed namespace from its creation to the revocation of its node, in Chromium against a real gateway. */
 @Tag("browser")
+@Tag("e2e")
 class EnrollmentBrowserIT {
 
     @RegisterExtension

@@ -18,11 +18,13 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code /livez} and {@code /readyz} with the requests that load balancers and orchestrators send. */
+@Tag("e2e")
 class ProbeRequestsIT extends GatewayConsoleTest {
 
     private RawHttpClient prober;

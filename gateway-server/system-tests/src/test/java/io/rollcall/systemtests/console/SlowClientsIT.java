@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * threads and rate limits. There are three legitimate clients: an administrator who has signed in from the same IP
  * address before, an administrator at a new IP address, and a metrics scraper.
  *
- * <p>These tests measure real response times, so the gateway runs in its own process. The default test run skips this
- * class, and covers the same defenses with SlowClientsTest and SignInLimiterTest.
+ * <p>These tests measure real response times, so the gateway runs in its own process. On each push, SlowClientsTest and
+ * SignInLimiterTest cover the same defenses.
  */
 @Tag("long")
 @Tag("alone")

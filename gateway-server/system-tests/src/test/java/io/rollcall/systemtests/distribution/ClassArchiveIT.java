@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code lib/create-class-archive}, and the launcher's decision whether to use the archive. */
+@Tag("e2e")
 class ClassArchiveIT {
     private static final String CREATE = "'my home/lib/create-class-archive'";
     private static final String USES_ARCHIVE = "-XX:SharedArchiveFile=";

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks which jars an installation has, and which of them each program loads. */
+@Tag("e2e")
 class ClassPathIT {
     private final Path lib = Distribution.tree().resolve("lib");
 

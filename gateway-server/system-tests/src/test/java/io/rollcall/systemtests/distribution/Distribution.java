@@ -22,12 +22,12 @@ public final class Distribution {
 
     /** Returns the staged files of an installation. Tests must not modify them. */
     public static Path tree() {
-        return built(MODULE.resolve("target/rollcall-" + VERSION), "scripts/test");
+        return built(MODULE.resolve("target/rollcall-" + VERSION), "scripts/test --part e2e");
     }
 
     /** Returns the main archive, which unpacks into the directory {@code rollcall-VERSION}. */
     public static Path archive() {
-        return built(MODULE.resolve("target/rollcall-" + VERSION + ".tar.gz"), "scripts/test");
+        return built(MODULE.resolve("target/rollcall-" + VERSION + ".tar.gz"), "scripts/test --part e2e");
     }
 
     /**

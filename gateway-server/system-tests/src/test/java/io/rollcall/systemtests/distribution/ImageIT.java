@@ -125,7 +125,6 @@ class ImageIT {
                 Distribution.tree(),
                 built,
                 "tar://" + base,
-                "--offline",
                 "-Djib.baseImageCache=" + dir.resolve("cache"));
 
         OciImage onBase = OciImage.extract(built, dir.resolve("on-base"));

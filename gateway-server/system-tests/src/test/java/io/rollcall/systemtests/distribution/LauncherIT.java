@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the launchers in {@code bin/}. Most tests replace Java with a script that prints its arguments. */
+@Tag("e2e")
 class LauncherIT {
     private static final Path TREE = Distribution.tree();
     private static final String SERVER_OPTIONS = "@" + TREE.resolve("conf/jvm.options");

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the alert rules and the dashboard with promtool, and compares the rules with the runbook. */
+@Tag("lint")
 class MonitoringFilesIT {
     private static final String RUNBOOK = "docs/reference/metrics.md";
     private static final Pattern TYPE_MATCHER = Pattern.compile("type([=!])~\"(.*)\"");

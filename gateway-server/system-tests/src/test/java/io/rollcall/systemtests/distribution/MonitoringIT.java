@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the alert rules and the dashboard's queries against real gateways. */
+@Tag("e2e")
 class MonitoringIT {
     private static final String CLUSTER_METRIC = "rollcall_(cluster|etcd)_\\w+";
 

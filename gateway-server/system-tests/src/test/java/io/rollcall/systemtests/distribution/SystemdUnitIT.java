@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.testing.Tool;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rates the sandbox of the systemd unit. {@link DebianPackageIT} verifies and runs the installed unit. */
+@Tag("lint")
 class SystemdUnitIT {
     @Test
     void theExposureLevel_isAtMostOnePointFive() throws Exception {

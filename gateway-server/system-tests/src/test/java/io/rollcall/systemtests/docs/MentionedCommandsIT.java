@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -26,6 +27,7 @@ import picocli.CommandLine.ParameterException;
  * Parses every command that the manual, the console, a message or a script names, with the parser of its program. The
  * test reads the source files, so it also covers the messages that no other test provokes.
  */
+@Tag("lint")
 class MentionedCommandsIT {
 
     /** Stands for a value that the text does not contain, such as that of a variable. */

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that the table in docs/reference/metrics.md matches the metrics that a running gateway exports. */
+@Tag("lint")
 class MetricsReferenceIT {
     private static final Pattern METRIC = Pattern.compile("(?m)^# HELP (rollcall_\\w+) (.*)\n# TYPE \\1 (\\w+)\n(.*)");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");

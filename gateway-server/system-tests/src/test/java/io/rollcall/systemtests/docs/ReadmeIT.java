@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the commands and the sample program in README.md work as shown. */
+@Tag("e2e")
 class ReadmeIT {
     private static final Path README = Checkout.path("README.md");
     private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?public class (\\w+).*?)```", Pattern.DOTALL);

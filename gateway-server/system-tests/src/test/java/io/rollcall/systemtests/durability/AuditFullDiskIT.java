@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the audit log, even if the store is still writable.
  */
 @Timeout(300)
+@Tag("e2e")
 class AuditFullDiskIT {
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(60);
 

@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -331,7 +330,6 @@ class AuditIT {
     }
 
     @Test
-    @Tag("quick")
     void consoleSignInsFailuresAndActions_areLogged() throws Exception {
         ConsoleHttp unauthenticated = new ConsoleHttp(gateway);
         assertThat(unauthenticated.signIn("admin", WRONG_PASSWORD)).isEqualTo(401);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * codes, some tests run {@code rollcall-gateway audit verify}. The other tests call the verifier directly.
  * {@code ChainVerifierTest} covers more kinds of tampering.
  */
+@Tag("e2e")
 class AuditVerifyIT {
     private static final Pattern HEAD = Pattern.compile("audit log: .*head (\\d+:[0-9a-f]{64})");
 

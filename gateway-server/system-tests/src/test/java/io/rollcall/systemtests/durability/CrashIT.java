@@ -104,6 +104,7 @@ class CrashIT {
 
     @Test
     @Tag("etcd")
+    @Tag("e2e")
     void d1_b2_l1_w1_acknowledgedChanges_surviveKillMinus9AtAnyMoment() throws Exception {
         surviveCrashes(HAS_MORE_ROUNDS ? 8 : 3);
     }

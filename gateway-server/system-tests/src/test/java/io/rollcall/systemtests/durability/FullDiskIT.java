@@ -25,6 +25,7 @@ import io.rollcall.v1.GetNodesRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * expires because of the outage (T4).
  */
 @Timeout(300)
+@Tag("e2e")
 class FullDiskIT {
     private static final int TIMEOUT_SECONDS = 60;
 

@@ -102,7 +102,6 @@ class RestartIT {
     }
 
     @Test
-    @Tag("quick")
     void b2_l1_t4_w1_aRestart_preservesBootstrapTermLeasesAndWatches() throws Exception {
         Replay watcher = new Replay();
         long term;
@@ -189,6 +188,7 @@ class RestartIT {
     }
 
     @Test
+    @Tag("e2e")
     void onShutdown_pendingChangesAreCommitted_andClientsReconnectAutomatically() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, "--heartbeat-interval=1s")) {
             NodeCredentials credentials = NodeCredentials.fromDirectory(

@@ -116,6 +116,7 @@ class EnrollAgainIT {
 
     @ParameterizedTest
     @MethodSource("sharedCases")
+    @Tag("e2e")
     void theRule_isThatOfThePythonClient(String history, String kind, String outcome) throws Exception {
         for (String event : history.split(" ", -1)) {
             cause(event);

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the Java client and the command line do not lend root's rights to the owner of a directory. */
 @ExtendWith(GrpcLogLevel.class)
+@Tag("e2e")
 class RootIT {
     private static final String REFUSAL = "belongs to user nobody";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

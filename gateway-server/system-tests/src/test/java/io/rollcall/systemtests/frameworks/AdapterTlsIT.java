@@ -64,6 +64,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the setting {@code peer-tls} of each adapter. */
 @Timeout(600)
+@Tag("e2e")
 class AdapterTlsIT {
     private final List<Framework.Member> members = new ArrayList<>();
     private EnrollingGateway admin;

@@ -1,5 +1,8 @@
 package io.rollcall.systemtests.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.rollcall.server.testing.Tool;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,7 +18,8 @@ public final class SmallDisk implements AutoCloseable {
         Tool.requireRoot("mounting a small disk");
         this.mountPoint = Files.createDirectories(mountPoint);
         this.filler = mountPoint.resolve("filler");
-        run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", mountPoint.toString());
+        int exit = run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", mountPoint.toString());
+        assumeTrue(exit == 0, "a small disk cannot be mounted; in a container, this needs the option --privileged");
     }
 
     /** Uses up all remaining space with a filler file. */
@@ -36,15 +40,14 @@ public final class SmallDisk implements AutoCloseable {
         Files.delete(filler);
     }
 
-    private static void run(String... command) throws IOException, InterruptedException {
-        int exit = new ProcessBuilder(command).inheritIO().start().waitFor();
-        if (exit != 0) {
-            throw new AssertionError(String.join(" ", command) + " exited with code " + exit);
-        }
+    private static int run(String... command) throws IOException, InterruptedException {
+        return new ProcessBuilder(command).inheritIO().start().waitFor();
     }
 
     @Override
     public void close() throws IOException, InterruptedException {
-        run("umount", mountPoint.toString());
+        assertThat(run("umount", mountPoint.toString()))
+                .as("the exit code of umount")
+                .isZero();
     }
 }

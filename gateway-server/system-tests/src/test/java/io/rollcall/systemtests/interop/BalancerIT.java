@@ -22,6 +22,7 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class BalancerIT {
     }
 
     @Test
+    @Tag("e2e")
     void aNodeBehindHaProxy_isServed_andTheAuditLogNamesItsOwnAddress() throws Exception {
         try (HaProxy haproxy = new HaProxy(dir, List.of(gateway), BALANCER);
                 MemberChannel node = NodeCalls.nodeVia(haproxy.target(), gateway, 1);
@@ -77,6 +79,7 @@ class BalancerIT {
     }
 
     @Test
+    @Tag("e2e")
     void theConsoleBehindHaProxy_passesChecksThatHaveAHeader_andAuditsTheUsersOwnAddress() throws Exception {
         String options = "send-proxy-v2 check check-ssl check-send-proxy verify none inter 1m";
         try (HaProxy haproxy = new HaProxy(dir, gateway.consoleUrl(), BALANCER, options)) {

@@ -54,16 +54,12 @@ final class ExternalMaven {
                 "-c",
                 "git ls-files -z --cached --others --exclude-standard --deduplicate | xargs -0 cp --parents -t "
                         + sources);
-        maven(sources, List.of(("-o " + find(INSTALL, guide).group(1)).split(" ")));
+        maven(sources, List.of(find(INSTALL, guide).group(1).split(" ")));
     }
 
-    /**
-     * Writes a POM with the given elements, compiles the project, and returns its class path.
-     *
-     * @param options additional options for Maven
-     */
-    String build(Path project, String pomElements, String... options) throws IOException, InterruptedException {
-        return build(project, pomElements, "", List.of(options));
+    /** Writes a POM with the given elements, compiles the project, and returns its class path. */
+    String build(Path project, String pomElements) throws IOException, InterruptedException {
+        return build(project, pomElements, "", List.of());
     }
 
     /** Also adds plugins to the POM. The options may include a later phase, such as {@code package}. */
@@ -134,8 +130,8 @@ final class ExternalMaven {
     }
 
     /**
-     * Returns the POM element for a Maven plugin, with the same version that Rollcall's own build uses. Offline, Maven
-     * could not download the plugin's default version.
+     * Returns the POM element for a Maven plugin, with the same version that Rollcall's own build uses. The default
+     * version differs between releases of Maven.
      */
     static String plugin(String name) throws IOException {
         Pattern pinned =

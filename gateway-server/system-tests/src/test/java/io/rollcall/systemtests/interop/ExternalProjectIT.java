@@ -72,11 +72,8 @@ class ExternalProjectIT {
         Path project = Files.createDirectories(dir.resolve("project/src/main/java"));
         Matcher program = find(PROGRAM, readme);
         Files.writeString(project.resolve(program.group(2) + ".java"), program.group(1));
-        String classPath = maven.build(
-                dir.resolve("project"),
-                find(COORDINATES, guide).group(1) + pomElements,
-                "-o",
-                "-Daether.offline.protocols=file");
+        String classPath =
+                maven.build(dir.resolve("project"), find(COORDINATES, guide).group(1) + pomElements);
 
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("gateway"));
                 ChildProcess watch = gateway.commandLine(

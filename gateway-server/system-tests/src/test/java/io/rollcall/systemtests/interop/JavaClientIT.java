@@ -97,6 +97,7 @@ class JavaClientIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"sqlite", "memory"})
+    @Tag("e2e")
     void afterAGatewayRestart_theNodeRecovers(String store) throws Exception {
         GatewayBuilder builder = gateway("200ms");
         assertRecoversFromRestart(store, builder, builder::start, MemberNode::awaitHeartbeat);

@@ -30,6 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a real Prometheus, configured as in docs/guides/service-discovery.md, discovers and scrapes nodes.
  * {@code scripts/test} downloads Debian's Prometheus package.
  */
+@Tag("e2e")
 class PrometheusIT {
     private static final Path DOCUMENT = Checkout.path("docs/guides/service-discovery.md");
     private static final Pattern CONFIGURATION =

@@ -20,12 +20,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Pins the public API of the Java client and the adapters, and compares its names with the list that test_public_api.py
  * pins for Python. After an intended change, run this test with {@code -Drollcall.updateDocs}, and update CHANGELOG.md.
  */
+@Tag("lint")
 class PublicApiIT {
     private static final Path JAVA = Checkout.path("gateway-client/java/public-api.txt");
     private static final Path PYTHON = Checkout.path("gateway-client/python/tests/public-api.txt");

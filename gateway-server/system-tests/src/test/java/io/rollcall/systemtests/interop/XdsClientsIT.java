@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/guides/service-discovery.md, and call a real service on each node. Meanwhile, nodes join and leave, the leader
  * changes, and the gateway restarts.
  */
+@Tag("e2e")
 class XdsClientsIT {
     private static final Path DOCUMENT = Checkout.path("docs/guides/service-discovery.md");
     /** The timeout for a client's first call, which includes installing and compiling the client. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests which file changes cause {@code scripts/lib.sh} to rebuild the project, and checks the output of the rebuild.
  * Uses a temporary checkout and a fake Maven.
  */
+@Tag("e2e")
 class BuildScriptIT {
     /**
      * A fake Maven. Like the real Maven, it prints ANSI escape codes by default. It omits them only in batch mode when

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the gateway process's startup, configuration error messages and exit codes. */
+@Tag("e2e")
 class GatewayProcessIT {
 
     /**

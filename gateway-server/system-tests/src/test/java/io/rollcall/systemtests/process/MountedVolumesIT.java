@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the gateway with a Secret and a data volume that are laid out as Kubernetes mounts them. */
 @Tag("etcd")
+@Tag("e2e")
 class MountedVolumesIT {
     private static final String FIRST_TOKEN = "0123456789abcdef".repeat(2);
     private static final String SECOND_TOKEN = "Zm9v+/".repeat(7) + "==";

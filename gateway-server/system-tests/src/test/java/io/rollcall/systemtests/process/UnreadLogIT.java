@@ -14,6 +14,7 @@ import io.rollcall.systemtests.harness.TlsClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a gateway whose standard error is a full pipe. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the pipe is filled with GNU dd")
+@Tag("e2e")
 class UnreadLogIT {
     private static final String WITH_FULL_PIPE = """
             mkfifo "$0" && exec 2<>"$0" || exit

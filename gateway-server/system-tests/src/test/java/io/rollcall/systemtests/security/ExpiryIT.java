@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the expiry metrics, and each place in which a real gateway shows the likely cause of a failure. */
+@Tag("e2e")
 class ExpiryIT {
     private static final String CRL = "rollcall_crl_expiry_seconds{namespace=\"alpha\",setting=\"crl\"}";
     private static final String TOKEN = "{credential=\"token\",namespace=\"alpha\"}";

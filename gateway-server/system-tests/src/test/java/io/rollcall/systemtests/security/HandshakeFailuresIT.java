@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * cause, the gateway must also write an audit event.
  */
 @Timeout(120)
+@Tag("e2e")
 class HandshakeFailuresIT {
     private static final List<String> PROTOCOLS = List.of("-tls1_2", "-tls1_3");
     private static final int BAD_CERTIFICATE = 42; // RFC 8446 §6

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * After each attack, the gateway must still serve other clients and must not have logged an internal error.
  */
 @Timeout(120)
+@Tag("e2e")
 class HostileHttp2IT {
     private static final String STATS = "rollcall.v1.GatewayService/GetStats";
     private static final int FLOOD_SIZE = 20_000;

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ignores and why.
  */
 @Timeout(120)
+@Tag("e2e")
 class IssuersIT {
     private static final List<IssuerProfile> ISSUERS = IssuerProfile.all();
 

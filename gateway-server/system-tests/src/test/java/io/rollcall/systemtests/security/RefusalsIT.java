@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -48,7 +47,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that the gateway refuses each invalid call with the expected status code and reason, and that a refused call
  * changes nothing.
  */
-@Tag("quick")
 class RefusalsIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = GatewayExtension.with(GatewayBuilder.NO_RATE_LIMITS);

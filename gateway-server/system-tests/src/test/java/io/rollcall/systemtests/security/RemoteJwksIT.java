@@ -259,6 +259,7 @@ class RemoteJwksIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("e2e")
     void i3_duringAJwksOutage_cachedKeysStayActive_andAnAlarmIsRaised(Outage outage) throws Exception {
         ConsoleHttp console = signIn();
         try (LongLivedClient node = new LongLivedClient(gateway, files.alpha.node(1), 1)) {
@@ -388,6 +389,7 @@ class RemoteJwksIT {
     }
 
     @Test
+    @Tag("e2e")
     void i3_aJwksUrlWithAnUntrustedCertificate_isNotApplied() throws Exception {
         CertificateAuthority unrelatedCa = TenantFiles.newAuthority("unrelated");
         try (FakeJwksServer impostor = new FakeJwksServer(unrelatedCa.certificate(CertificateSpec.server("CN=keys")));

@@ -6,10 +6,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Runs the isolation checks through a standby gateway, which forwards writes to the gateway that owns the namespaces.
  */
+@Tag("e2e")
 class StandbyIsolationIT extends IsolationChecks {
     private static InProcessGateway owner;
     private static InProcessGateway standby;

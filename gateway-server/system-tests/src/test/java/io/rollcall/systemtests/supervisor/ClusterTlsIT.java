@@ -79,8 +79,7 @@ class ClusterTlsIT {
         cluster.killAll();
         assertHoldsNoKey(first, cluster.dir.resolve("data"), backup);
         for (Machine machine : cluster.machines) {
-            X509Certificate own = Pem.certificates(
-                            Files.readAllBytes(machine.volume.resolve("credentials/cert.pem")))
+            X509Certificate own = Pem.certificates(Files.readAllBytes(machine.volume.resolve("credentials/cert.pem")))
                     .get(0);
             eventually("the expiry", () -> assertThat(own.getNotAfter()).isInThePast());
         }
@@ -216,12 +215,11 @@ class ClusterTlsIT {
             for (Machine machine : cluster.machines) {
                 restart(machine, "--http-port", "8008");
                 int earlier = client.lines().size();
-                eventually("more writes", () -> assertThat(client.lines())
-                        .as("%s", proxy.lines())
-                        .hasSizeGreaterThan(earlier + 10));
+                eventually(
+                        "more writes",
+                        () -> assertThat(client.lines()).as("%s", proxy.lines()).hasSizeGreaterThan(earlier + 10));
             }
-            long[] times =
-                    client.lines().stream().mapToLong(Long::parseLong).toArray();
+            long[] times = client.lines().stream().mapToLong(Long::parseLong).toArray();
             long pause = IntStream.range(1, times.length)
                     .mapToLong(i -> times[i] - times[i - 1])
                     .max()

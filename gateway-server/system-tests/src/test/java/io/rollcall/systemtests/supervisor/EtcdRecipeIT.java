@@ -15,6 +15,7 @@ class EtcdRecipeIT extends RecipeScenarios {
     }
 
     @Test
+    @Tag("e2e")
     void b1_threeNodesThatStartTogether_formOneCluster_andReportItsLeader() throws Exception {
         try (ServerCluster cluster = ServerCluster.onLoopback(server(), dir)) {
             cluster.form();

@@ -95,19 +95,10 @@ class GaleraRecoveryIT {
         cluster.assertReady("one restarted without the gateway");
     }
 
-    @Test
-    void s2_threeKillsUnderWrites_loseNoAcknowledgedWrite() throws Exception {
-        killUnderWrites(3);
-    }
-
-    @Test
-    @Tag("release")
-    void s2_tenKillsUnderWrites_loseNoAcknowledgedWrite() throws Exception {
-        killUnderWrites(10);
-    }
-
     /** The second round interrupts a state transfer. */
-    private void killUnderWrites(int rounds) throws Exception {
+    @Test
+    void s2_killsUnderWrites_loseNoAcknowledgedWrite() throws Exception {
+        int rounds = Boolean.getBoolean("rollcall.large") ? 10 : 3;
         long seed = Long.getLong("rollcall.seed", System.nanoTime());
         System.out.println("Seed: " + seed);
         Random random = new Random(seed);

@@ -81,9 +81,10 @@ class HealthSituationsIT {
             // The restart loop begins late, because it occupies half a core. Its fault dates from the member's stop.
             misconfigured.start();
             anInMemoryClusterWaits();
-            await("a restart loop").untilAsserted(() -> assertThat(misconfigured.log().lines())
-                    .filteredOn(line -> line.contains("the server exited"))
-                    .hasSizeGreaterThan(2));
+            await("a restart loop")
+                    .untilAsserted(() -> assertThat(misconfigured.log().lines())
+                            .filteredOn(line -> line.contains("the server exited"))
+                            .hasSizeGreaterThan(2));
 
             for (Situation situation : situations) {
                 awaitShown(situation, alertStates);

@@ -121,18 +121,14 @@ class HostEventsIT {
         String main = "main=" + host.property("MainPID") + "; ";
 
         host.sh(main + event.begin);
-        assertThat(cluster.countReadyNodes())
-                .as("ready nodes during the event")
-                .isOne();
+        assertThat(cluster.countReadyNodes()).as("ready nodes during the event").isOne();
         host.sh(main + event.end);
         // A defragmentation makes etcd write to its log.
         host.sh(
                 "cd /var/lib/rollcall-etcd/rollcall-tls; export ETCDCTL_CACERT=ca.pem ETCDCTL_CERT=member.pem ETCDCTL_KEY=member.pem;"
                         + " for round in 1 2 3 4 5 6; do etcdctl --endpoints=$HOST:2379 defrag; sleep 1; done");
         assertThat(host.sh("pgrep -ox etcd")).as("the server's process").isEqualTo(server);
-        assertThat(cluster.countReadyNodes())
-                .as("ready nodes after the event")
-                .isOne();
+        assertThat(cluster.countReadyNodes()).as("ready nodes after the event").isOne();
         assertThat(host.sh("journalctl -u $UNIT")).doesNotContain("the server is not ready");
         // The node would also stay ready if the supervisor had stopped running checks.
         host.sh(main + "until pgrep -P $main -f ' check$'; do sleep 0.02; done");

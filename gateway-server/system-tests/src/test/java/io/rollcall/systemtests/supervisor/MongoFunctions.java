@@ -80,8 +80,10 @@ record MongoFunctions(Machine machine) {
         Document set = configuration(client);
         List<Document> members = set.getList("members", Document.class);
         assertThat(members).hasSizeLessThanOrEqualTo(3).noneMatch(it -> it.getBoolean("newlyAdded", false));
-        String id = set.get("settings", Document.class).getObjectId("replicaSetId").toHexString();
-        return List.of(id + " " + members.stream().map(it -> it.getString("host")).toList());
+        String id =
+                set.get("settings", Document.class).getObjectId("replicaSetId").toHexString();
+        return List.of(
+                id + " " + members.stream().map(it -> it.getString("host")).toList());
     }
 
     private static List<String> version(MongoClient client) {
@@ -96,7 +98,10 @@ record MongoFunctions(Machine machine) {
     }
 
     private static Document configuration(MongoClient client) {
-        Document set = client.getDatabase("local").getCollection("system.replset").find().first();
+        Document set = client.getDatabase("local")
+                .getCollection("system.replset")
+                .find()
+                .first();
         assertThat(set).as("the replica set's configuration").isNotNull();
         return set;
     }

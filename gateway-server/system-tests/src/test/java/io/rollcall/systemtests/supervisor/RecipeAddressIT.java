@@ -318,9 +318,7 @@ class RecipeAddressIT {
 
     private static String shell(Machine machine, String script) throws InterruptedException {
         try (ChildProcess process = machine.runOnHost(List.of("bash", "-ec", script))) {
-            assertThat(process.exitCode())
-                    .as("%s: %s", script, process.lines())
-                    .isZero();
+            assertThat(process.exitCode()).as("%s: %s", script, process.lines()).isZero();
             return String.join("\n", process.lines());
         }
     }

@@ -7,6 +7,7 @@ import io.rollcall.server.testing.Tool;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Calls the recipes' functions on recorded replies, without a server. The last column of each table is a regular
  * expression for the whole output, whose lines are joined with spaces. After a failure, it ends with the exit status.
  */
+@Tag("e2e")
 class RecipeFunctionsIT {
     private static final Path RECIPES = Checkout.path("gateway-client/cli/recipes");
     private static final Path REPLIES = Checkout.path("gateway-server/system-tests/src/test/resources/servers/replies");

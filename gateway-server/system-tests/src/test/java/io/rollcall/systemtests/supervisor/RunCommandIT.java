@@ -231,6 +231,7 @@ class RunCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void s5_aJoinerReceivesTheCa_andAMemberThatLosesItWaits() throws Exception {
         Run first = member(1).awaitReady();
         member(2).awaitLog("received the cluster's CA").awaitReady().stop();
@@ -541,6 +542,7 @@ class RunCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void s4_anOperatorsRecovery_firesOnce_andTheOthersRejoinOnlyByAnExplicitStep() throws Exception {
         Run one = member(1).awaitReady();
         Run joined = member(2).awaitReady();
@@ -568,6 +570,7 @@ class RunCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void s1_anAddressWithoutAHost_comesFromTheVolume_orElseFromTheRoute() throws Exception {
         String down = "--target=127.0.0.1:1";
         Path state = Files.writeString(home(1).resolve("volume/rollcall-state"), """
@@ -601,6 +604,7 @@ class RunCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void s2_theMostAdvancedMemberRecovers_andOperatorsSeeWhatIsMissing() throws Exception {
         Run one = recovering(1, 0).awaitReady();
         recovering(2, 0).awaitReady().stop();

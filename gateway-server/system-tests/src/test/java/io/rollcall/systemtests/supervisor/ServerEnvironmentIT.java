@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks what a server inherits through the installed launcher. Without a volume, it starts without a gateway. */
+@Tag("e2e")
 class ServerEnvironmentIT {
     private static final String SIGNALS = "grep -E '^Sig(Blk|Ign)' /proc/self/status";
 

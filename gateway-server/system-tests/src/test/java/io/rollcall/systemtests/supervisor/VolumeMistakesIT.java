@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.supervisor;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

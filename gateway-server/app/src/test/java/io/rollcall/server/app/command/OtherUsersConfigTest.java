@@ -6,9 +6,11 @@ import io.rollcall.server.testing.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("e2e")
 class OtherUsersConfigTest {
     @TempDir
     private Path dir;

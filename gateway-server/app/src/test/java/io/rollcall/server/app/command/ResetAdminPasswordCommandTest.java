@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class ResetAdminPasswordCommandTest {
     }
 
     @Test
+    @Tag("e2e")
     void root_createsNoFileInAnotherUsersDirectory() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file to another user");
         DataDirectory.lock(data).close();

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the documentation of the settings matches their declarations in {@link Setting}. */
+@Tag("lint")
 class SettingsReferenceTest {
     private static final String PAGE = "docs/reference/settings.md";
     private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| `([a-z-]+)` \\|");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
  * Runs {@link ClusterSimulation} with many seeds: 50 by default, and 5,000 under {@code scripts/test --all}. Set
  * {@code -Drollcall.seeds=…} to use another number.
  */
+@Tag("e2e")
 class ClusterSimulationTest {
     private static final int SEEDS =
             Integer.getInteger("rollcall.seeds", Boolean.getBoolean("rollcall.all") ? 5_000 : 50);

@@ -19,15 +19,17 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Looks for resource leaks in a gateway process. For 30 minutes, 2,000 nodes join and leave, and the gateway reloads
- * its files every minute. The class name does not end in "IT", so that only {@code scripts/test Soak} runs it. The
- * property {@code rollcall.minutes} changes the duration. It needs Linux, and an open file limit of at least 4,096.
+ * its files every minute. The property {@code rollcall.minutes} changes the duration. The test needs Linux, and an open
+ * file limit of at least 4,096.
  */
-class Soak {
+@Tag("release")
+class SoakIT {
     private static final int MINUTES = Integer.getInteger("rollcall.minutes", 30);
     private static final int NODES = 2_000;
     private static final int REPLACEMENTS_PER_SECOND = 20;

@@ -1,0 +1,73 @@
+name: Run scripts/test
+
+on:
+  workflow_call:
+    inputs:
+      name:
+        description: A name that is unique within the calling workflow.
+        type: string
+        required: true
+      arguments:
+        description: >-
+          The arguments of scripts/test. A job with --build-only saves its build, and a job with --no-build uses it.
+        type: string
+      jdk:
+        type: number
+        default: 17
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: JDK ${{ inputs.jdk }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    # The tests use Debian's Chromium, etcd and Python packages. Some of them mount small disks and create network
+    # namespaces, which needs a privileged container. The init process reaps the children of killed processes.
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - name: Install Git
+        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git procps
+      - uses: actions/checkout@v4
+      - name: Trust the checkout, which belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ inputs.jdk }}
+          cache: maven
+      - name: Install micromamba, with which the long tests install their programs
+        if: contains(inputs.arguments, '--no-build')
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Download the build
+        if: contains(inputs.arguments, '--no-build')
+        uses: actions/download-artifact@v4
+        with:
+          name: build
+      - name: Unpack the build
+        if: contains(inputs.arguments, '--no-build')
+        run: tar -xf build.tar && rm build.tar
+      - name: Run the tests
+        run: scripts/test ${{ inputs.arguments }}
+      # An artifact loses file modes and times. The archive includes the sources, so that they stay older than the jars.
+      - name: Pack the build
+        if: contains(inputs.arguments, '--build-only')
+        run: tar --format=posix -cf build.tar --anchored --exclude=target/package -- * .mvn
+      - name: Upload the build
+        if: contains(inputs.arguments, '--build-only')
+        uses: actions/upload-artifact@v4
+        with:
+          name: build
+          path: build.tar
+          retention-days: 1
+      - name: Keep the logs
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-${{ inputs.name }}-${{ inputs.jdk }}
+          path: target/test-logs

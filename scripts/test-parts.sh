@@ -1,0 +1,98 @@
+# shellcheck shell=bash
+# Defines which phases make up the default run of scripts/test, and each of its parts.
+
+# Two tables assign the system tests to the parts of --all, each of which must take at most 30 minutes on two cores. A
+# class belongs to the first row that matches it, and the last row matches every class, so that a new test cannot be
+# left out. This table is for the tests that can share the machine and need no browser. Keep the classes that form
+# MongoDB clusters in separate parts, because the checks of joining members time out when they compete for the cores.
+SYSTEM_PARTS='
+mongodb       MongoRecipeIT
+recipes       *RecipeIT
+addresses     RecipeAddressIT
+cluster-tls   ClusterTlsIT,SystemdServiceIT
+versions      ServerUpgradeIT,ServerGuidesIT
+disasters     *DisasterGuideIT
+recovery      GaleraRecoveryIT,MemberReplacementIT
+health        HealthSituationsIT
+supervisor    **/supervisor/*IT
+distribution  **/distribution/**/*IT,**/docs/*IT
+frameworks    **/frameworks/*IT
+clients       **/interop/*IT
+cluster       **/cluster/*IT,**/enrollment/*IT
+gateway       *IT'
+# This table is for the tests that are tagged "alone".
+LOAD_PARTS='
+fleet-load    LargeFleetIT
+cluster-load  **/cluster/*IT,**/enrollment/*IT
+client-load   **/frameworks/*IT,**/interop/*IT
+gateway-load  *IT,*Test'
+# These parts use none of the files that scripts/package builds, which takes three minutes.
+# shellcheck disable=SC2034 # scripts/test reads this variable.
+UNPACKAGED_PARTS='lint|e2e|unit|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks'
+
+# Prints the parts of --all. The part e2e is not among them, because the others include its tests.
+list_parts() {
+  printf '%s\n' lint unit python browser etcd
+  awk 'NF { print $1 }' <<<"$SYSTEM_PARTS$LOAD_PARTS"
+}
+
+# classes_of PART TABLE: prints Surefire's patterns for the classes of PART. Fails if PART is not in TABLE.
+classes_of() {
+  local name patterns earlier=
+  while read -r name patterns; do
+    [[ $name == "$1" ]] && echo "$patterns$earlier" && return
+    earlier+=${name:+,!${patterns//,/,!}}
+  done <<<"$2"
+  return 1
+}
+
+# The three suites run together, so that each can use the cores while the others wait for a server.
+run_default_tests() {
+  side_by_side \
+    "phase unit java_tests '*Test' '!(lincheck | fuzz)' -T 2" \
+    "phase system java_tests '*IT' ''" \
+    "phase python scripts/test-python default"
+}
+
+# run_parts PART...: runs the parts one after another, except that lint fills the waits of e2e.
+run_parts() {
+  local part
+  if [[ $* == "lint e2e" || $* == "e2e lint" ]]; then
+    side_by_side "run_part lint" "run_part e2e"
+  else
+    for part in "$@"; do
+      run_part "$part"
+    done
+  fi
+}
+
+run_part() {
+  local classes
+  case $1 in
+    lint)
+      phase lint scripts/lint
+      phase lint-tests java_tests '*Test,*IT' lint
+      ;;
+    e2e)
+      side_by_side \
+        "phase e2e-unit java_tests '*Test' 'e2e & !long'; phase e2e-python scripts/test-python e2e" \
+        "phase e2e-system java_tests '*IT' 'e2e & !long' -Dtest.jvms=2"
+      ;;
+    unit)
+      phase unit java_tests '*Test' '!(lint | lincheck | fuzz | alone)' -T 2 -Dtest.jvms=2
+      # Lincheck and Jazzer instrument every class that is loaded, so each needs a separate JVM.
+      phase concurrency java_tests '*LincheckTest' ''
+      phase fuzz java_tests '*FuzzTest' ''
+      ;;
+    python) side_by_side "phase python scripts/test-python all" "phase python-newest scripts/test-python newest" ;;
+    browser) phase browser java_tests '*IT' browser -Dtest.jvms=2 ;;
+    etcd) phase etcd java_tests '*IT' etcd -Drollcall.store=etcd ;;
+    *)
+      if classes=$(classes_of "$1" "$SYSTEM_PARTS"); then
+        phase "$1" java_tests "$classes" '!(lint | browser | alone)' -Dtest.jvms=3 # These tests mostly wait.
+      else
+        phase "$1" java_tests "$(classes_of "$1" "$LOAD_PARTS")" alone
+      fi
+      ;;
+  esac
+}

@@ -1,0 +1,96 @@
+# shellcheck shell=bash disable=SC2154 # scripts/test sets maven_options and coverage.
+# Runs the phases of scripts/test, and summarizes their logs. A phase is a command that reports failure through its exit
+# status, and prints a line "Skipped TEST: REASON" for what it could not run.
+
+LOGS=$ROOT/target/test-logs
+
+begin_phases() {
+  rm -rf "$LOGS"
+  mkdir -p "$LOGS"
+  say "each phase prints a line when it ends (logs: $LOGS)"
+  trap 'echo && exit 130' INT # Make Ctrl-C stop the whole run instead of only the current phase.
+  set +e                      # After a failed phase, the remaining ones should still run.
+}
+
+# phase NAME COMMAND...: runs the command, which may write files into the directory $reports. Prints the number of tests
+# and the time taken, followed by any errors. Returns the command's exit status.
+phase() {
+  local name=$1 reports=$LOGS/$1 status=0 TIMEFORMAT='%R %U %S'
+  shift
+  mkdir -p "$reports"
+  touch "$reports/failed" # The phase counts as failed until it has succeeded, because this shell may be killed.
+  { time (ROLLCALL_TEST_LOGS=$reports "$@" >"$reports/output.log" 2>&1); } 2>"$reports/time" || status=$?
+  tr , . <"$reports/time" | awk -v name="$name" -v tests="$(count_tests "$reports/output.log")" \
+    '{ printf "%-16s %11s %5.0f s wall %5.0f s CPU\n", name, tests ? tests " tests" : "", $1, $2 + $3 }'
+  if ((status)); then
+    errors_in "$reports/output.log" | awk 'NR <= 40 { print "    " substr($0, 1, 300) }'
+  else
+    rm "$reports/failed"
+  fi
+  return "$status"
+}
+
+# side_by_side COMMAND...: runs the commands at the same time, and fails if any of them fails. They form a pipeline
+# through which nothing flows, because background jobs would ignore Ctrl-C.
+side_by_side() {
+  (($#)) || return 0
+  { { trap 'exit 130' INT && eval "$1"; } </dev/null >&3 3>&- | side_by_side "${@:2}"; } 3>&1
+}
+
+# count_tests LOG...: prints how many tests ran, from the totals that Surefire and unittest print.
+count_tests() {
+  awk '/^\[[A-Z]+\] Tests run: .*Skipped: [0-9]+$/ { count += $4 - $NF }
+    /^Ran [0-9]+ tests? in / { count += $2 }
+    /^(OK|FAILED) .*skipped=/ { sub(/.*skipped=/, ""); count -= $0 }
+    END { print count + 0 }' "$@"
+}
+
+# errors_in LOG: prints the summary of the failed tests, or else Maven's errors, or else the end of the log.
+errors_in() {
+  sed -En '/^\[ERROR\] (Failures|Errors): *$/,/^\[ERROR\] Tests run/p; /^(FAIL|ERROR): /,/^$/p' "$1" | grep . ||
+    grep -E '^\[ERROR\]|^\[WARNING\].*/main/.*\.java:' "$1" || tail -n 20 "$1"
+}
+
+# Lists the skipped tests and the failed phases, and exits.
+finish() {
+  local status=0 directory
+  if grep -ah '^Skipped ' "$LOGS"/*/output.log | sort -u | grep . && [[ ${CI:-} ]]; then
+    echo "CI must not skip tests, so this run fails."
+    status=1
+  fi
+  for directory in "$LOGS"/*; do
+    [[ -e $directory/failed ]] || continue
+    echo "FAILED: the phase ${directory##*/}. Its logs are in $directory"
+    status=1
+  done
+  ((status)) || echo "$(count_tests "$LOGS"/*/output.log) passed, 0 failed"
+  exit "$status"
+}
+
+# maven_goals ARGUMENT...: runs Maven goals on all modules except the BOM, without compiling them again. The goals
+# jar:jar and jar:test-jar rebuild nothing here. They run only so that Maven can resolve dependencies between modules.
+maven_goals() {
+  mvn -B -pl '!gateway-client/bom' "${maven_options[@]}" jar:jar jar:test-jar "$@"
+}
+
+# java_tests CLASSES TAGS [MAVEN_OPTION]...: runs the tests of this run's tier that match both Surefire's patterns
+# CLASSES and JUnit's tag expression TAGS, which may be empty.
+java_tests() {
+  local pattern patterns
+  # Without --fail-never, a failed test would skip the dependent modules. With it, only the log shows the result.
+  maven_goals --fail-never ${coverage:+-Pcoverage jacoco:prepare-agent@agent} surefire:test "-Dtest=$1" \
+    "-Dgroups=$TIER_TAGS${2:+ & ($2)}" -DexcludedGroups= -Dsurefire.failIfNoSpecifiedTests=false \
+    "-Dtest.reports=$reports" "-DtempDir=surefire-${reports##*/}" "${@:3}" || return
+  # Surefire gives the reason for a skipped test only in its XML report.
+  grep -rH --include 'TEST-*.xml' '<skipped' "$reports" |
+    sed -E 's/^.*\.([^.]+)\.xml: *<skipped(.*(Exception|Assumption failed): | message=")?([^"]*).*/Skipped \1: \4/'
+  grep -q 'BUILD SUCCESS' "$reports/output.log" || return
+  # Surefire cannot notice a mistyped name, because most modules have no matching test anyway.
+  IFS=, read -ra patterns <<<"${1%%,!*}"
+  for pattern in "${patterns[@]}"; do
+    pattern=${pattern%%#*}
+    [[ ! $(find "$reports" -name "TEST-*.${pattern##*/}[.$]*") ]] || continue
+    echo "[ERROR] No test matches $pattern. The tag \"long\" needs --all, and the tag \"release\" needs --release."
+    return 1
+  done
+}
