@@ -265,6 +265,39 @@ class MemberTest(GatewayCase):
             created.set_result(self.client(1, self.gateway.target).join("10.0.0.1", 5000, leader_eligible=False))
             eventually(lambda: created.result().state is SessionState.EVICTED, "the end of the session")
 
+    def test_b10_member_sees_only_its_own_run_and_waits_for_the_end_of_another(self):
+        with self.join(1, run="seed-1") as refused:
+            self.assertRaisesRegex(GatewayError, "RUN_CONFLICT.*when-empty", refused.wait_for_start)
+        self.use_when_empty()
+        first = self.ready(1, run="seed-1")
+        first.report_leader(1, term=1)
+        first.wait_for_view(lambda view: view.leader)
+        second = self.join(2, run="seed-2")
+        self.assert_waits_for(second, "the end of run seed-1")
+        self.assertEqual(({2}, None, "seed-1"), (set(second.view.all_nodes), second.view.leader_id, second.view.run))
+        self.assertIsNone(second._requester._wait, "a request for the next epoch cannot succeed yet")
+
+        self.client(3, self.gateway.target).register("10.0.0.3", 5000)
+        first.update(metadata={"round": "2"})
+        view = first.watch().wait_for_view(lambda view: view.nodes[1].metadata, timeout=TIMEOUT)
+        self.assertEqual({1: "seed-1", 3: None}, {node.id: node.run for node in view.all_nodes.values()})
+
+        first.close()
+        start = second.wait_for_start(timeout=TIMEOUT)
+        self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
+
+    def test_invalid_run_is_refused_before_the_registration(self):
+        client = self.client(1, self.gateway.target)
+        for options, error, message in (
+            ({"run": ""}, ValueError, "run: ''"),
+            ({"run": "seed 3"}, ValueError, "ASCII letters"),
+            ({"run": "s" * 129}, ValueError, "1 to 128"),
+            ({"run": 3}, TypeError, "run"),
+            ({"run": "seed-3", "epoch_file": self.file}, ValueError, "omit either the run or the epoch file"),
+        ):
+            with self.subTest(options):
+                self.assertRaisesRegex(error, message, client.join, "10.0.0.1", 5000, **options)
+
     def test_b4_only_when_empty_bootstraps_again_after_all_members_have_gone(self):
         self.ready(1).close()
         member = self.join(2)

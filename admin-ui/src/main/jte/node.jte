@@ -62,6 +62,7 @@
             <dt>Address</dt><dd><code>${node.details().address()}</code> <button class="button copy" type="button" data-copy="${node.details().address()}">Copy</button></dd>
             <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.entry().joinedAt(), model.now())}</span></dd>
             <dt>Epoch</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
+            @if(node.details().run() != null)<dt>Run</dt><dd><code>${node.details().run()}</code></dd>@endif
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
             <dt>Client version</dt><dd>@if(node.details().clientVersion() == null)<span class="muted">unknown</span>@else${node.details().clientVersion()}@endif</dd>
             <dt>Reported leader</dt><dd data-testid="claim">@if(node.claim().isPresent())@template.part.claim(claim = node.claim().get())<span class="muted">, ${Formats.ago(node.claim().get().at(), model.now())}</span>@else<span class="muted">none since the gateway started</span>@endif</dd>

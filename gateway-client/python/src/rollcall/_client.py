@@ -199,6 +199,7 @@ class GatewayClient:
         *,
         capabilities: Sequence[str] = (),
         metadata: Optional[Mapping[str, str]] = None,
+        run: Optional[str] = None,
         epoch_file: Optional[EpochFile] = None,
         listener: Optional[SessionListener] = None,
         leader_eligible: bool = True,
@@ -208,12 +209,22 @@ class GatewayClient:
         A cluster that keeps its state on disk passes an ``epoch_file``, and its namespace must have the bootstrap
         policy ``once``. A cluster that keeps its state in memory passes none, and should have ``when-empty``. With
         ``leader_eligible=False``, the node joins, but never bootstraps or leads, and does not count as a member (B8).
+
+        ``run`` names the node's run, such as one repetition of an experiment, with 1 to 128 ASCII letters, digits or
+        any of ``.,:=+-_/@``. The node joins only members of that run, and its views omit the nodes of other runs. While
+        another run is in progress, it waits (B10). A name requires ``when-empty``.
+
         The other arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged,
-        and ValueError if an ephemeral node passes one (E6).
+        and ValueError if an ephemeral node (E6) or a named run has one.
         """
         self._connections.require_own_process()
         if not isinstance(epoch_file, (EpochFile, type(None))):
             raise _arguments.wrong_type("epoch_file", epoch_file, "EpochFile(directory)")
+        if epoch_file is not None and run is not None:
+            raise ValueError(
+                "a named run cannot have an epoch file, because no further run could start without a reset;"
+                " omit either the run or the epoch file"
+            )
         if epoch_file is not None and self._connections.identity.is_ephemeral:
             raise ValueError(
                 f"node {self.node_id} is ephemeral, but a member with a disk must keep its id;"
@@ -223,7 +234,7 @@ class GatewayClient:
             self._calls,
             self._reads,
             self._require_node_id(),
-            NodeDescription.of((host, port), capabilities, metadata, leader_eligible),
+            NodeDescription.of((host, port), capabilities, metadata, leader_eligible, run),
             epoch_file,
             checked_listener(listener),
             self._forget,

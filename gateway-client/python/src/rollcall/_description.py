@@ -5,6 +5,7 @@ import re
 import unicodedata
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from typing import Optional
 
 from . import _arguments
 
@@ -17,6 +18,7 @@ _MAX_METADATA_BYTES = 16 << 10
 _UNPRINTABLE_CATEGORIES = {"Cc", "Cf", "Co", "Zl", "Zp"}
 _HOST_NAME = re.compile(r"(?=[A-Za-z0-9].{0,252}\Z)[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
 _NUMERIC_HOST = re.compile(r"(.*\.)?([0-9]+|0[xX][0-9A-Fa-f]+)\.?")  # Resolvers treat it as IPv4 (RFC 3696 §2).
+_RUN = re.compile(r"[A-Za-z0-9.,:=+_/@-]{1,128}")
 _ZONE = re.compile(r"[A-Za-z0-9._-]{1,32}")
 
 
@@ -28,6 +30,7 @@ class NodeDescription:
     capabilities: tuple[str, ...]
     metadata: Mapping[str, str]
     leader_eligible: bool
+    run: Optional[str] = None
 
     def __post_init__(self) -> None:
         if not _is_connectable(self.address[0]):
@@ -35,6 +38,8 @@ class NodeDescription:
                 f"host: {self.address[0]!r} (expected: a host name or an IP address that other nodes can connect to,"
                 " not a wildcard, multicast or broadcast address)"
             )
+        if self.run is not None and not _RUN.fullmatch(self.run):
+            raise ValueError(f"run: {self.run!r} (expected: 1 to 128 ASCII letters, digits or any of .,:=+-_/@)")
         _check_size("capabilities", len(self.capabilities), _MAX_ENTRIES, "entries")
         for capability in self.capabilities:
             _check_text("capabilities", capability, 1, _MAX_NAME_LENGTH)
@@ -46,7 +51,9 @@ class NodeDescription:
         _check_size("metadata", size, _MAX_METADATA_BYTES, "bytes in total")
 
     @classmethod
-    def of(cls, address: object, capabilities: object, metadata: object, leader_eligible: object) -> "NodeDescription":
+    def of(
+        cls, address: object, capabilities: object, metadata: object, leader_eligible: object, run: object = None
+    ) -> "NodeDescription":
         """Copies the arguments. Raises a TypeError or a ValueError that names the invalid argument."""
         if not isinstance(address, (tuple, list)) or len(address) != 2:
             raise TypeError(f"address: {address!r} (expected: a pair of host and port)")
@@ -68,6 +75,7 @@ class NodeDescription:
                 for key, value in (metadata or {}).items()
             },
             _arguments.instance("leader_eligible", leader_eligible, bool),  # The string "false" would count as true.
+            None if run is None else _arguments.text("run", run),
         )
 
 

@@ -54,6 +54,7 @@ class Details:
                 self.latest.capabilities if capabilities is None else capabilities,
                 self.latest.metadata if metadata is None else metadata,
                 self.latest.leader_eligible,
+                self.latest.run,
             )
             self._has_changed |= self.latest != self._accepted
 

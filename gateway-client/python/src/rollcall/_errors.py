@@ -77,7 +77,7 @@ class GatewayError(Exception):
     @property
     def _needs_intervention(self) -> bool:
         """Whether retrying is pointless until the credentials, the address or the gateway's setup are corrected."""
-        return not self.is_transient and (self.code in _PERMANENT or self.reason == "EPOCH_UNKNOWN")
+        return not self.is_transient and (self.code in _PERMANENT or self.reason in ("EPOCH_UNKNOWN", "RUN_CONFLICT"))
 
     @classmethod
     def _of(cls, error: grpc.RpcError, target: str, token: Path) -> "GatewayError":

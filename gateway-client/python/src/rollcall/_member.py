@@ -79,10 +79,13 @@ class ClusterMember:
         self._epoch_file = epoch_file
         self._on_close = on_close
         self._wakeups = Wakeups()
-        self._stream = WatchStream(calls, reads, on_change=self._on_change)
+        self._stream = WatchStream(
+            calls, reads, on_change=self._on_change, view_filter=lambda view: view._of_run(description.run)
+        )
         self._loop = SessionLoop(calls, node_id, description, listener, self._on_session_event, self._on_session_end)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
-        self._requester = EpochRequester(calls, self._loop, lambda: self.view)
+        # A request for the next epoch is pointless while another run has ready members, which self.view omits.
+        self._requester = EpochRequester(calls, self._loop, lambda: self._stream.unfiltered_view)
         self._lock = threading.Lock()  # Guards the fields below.
         self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
         self._latest: Optional[ClusterStart] = None
@@ -108,7 +111,10 @@ class ClusterMember:
 
     @property
     def view(self) -> Optional[ClusterView]:
-        """The namespace's latest known state, which is kept during an outage, or None if none is known yet."""
+        """The namespace's latest known state, without the nodes of other runs, or None if none is known yet.
+
+        The view is kept during an outage.
+        """
         return self._stream.status.view
 
     def wait_for_view(
@@ -362,7 +368,7 @@ class ClusterMember:
         view = self.view
         if self._loop.notifier.outage or view is None:
             return self._describe_gateway()
-        return self._requester.describe_wait() or describe_wait(view)
+        return describe_wait(view, self.node_id, self._requester.describe_wait())
 
     def _describe_gateway(self) -> str:
         outage = self._loop.notifier.outage or self._reports.failure

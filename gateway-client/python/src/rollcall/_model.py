@@ -57,7 +57,8 @@ class Node:
     ``incarnation`` identifies the node's current session, and ``epoch`` is the epoch in which that session registered.
     ``joining`` is true until the node reports ready; see :class:`ClusterMember`. ``leader_eligible`` is false for a
     node that can neither bootstrap nor lead the cluster. ``unready`` is true if it has taken back its ready report.
-    ``client_version`` is the Rollcall version of the node's client, or None if it sent none.
+    ``client_version`` is the Rollcall version of the node's client, or None if it sent none. ``run`` is the name
+    of the node's run, or None for the unnamed run.
     """
 
     id: int
@@ -75,6 +76,7 @@ class Node:
     leader_eligible: bool
     unready: bool
     client_version: Optional[str]
+    run: Optional[str]
 
     @classmethod
     def _of(cls, node: pb.NodeInfo) -> "Node":
@@ -94,11 +96,16 @@ class Node:
             not node.leader_ineligible,
             node.unready,
             node.client_version or None,
+            node.run or None,
         )
 
     @classmethod
     def _list_of(cls, nodes: Any) -> "List[Node]":
         return [cls._of(node) for node in nodes]
+
+    def _is_visible_to(self, run: Optional[str]) -> bool:
+        """Returns whether a member of the run may see this node (B10). A service without a run serves every run."""
+        return self.run == run or (self.run is None and not self.leader_eligible)
 
     @property
     def is_live(self) -> bool:

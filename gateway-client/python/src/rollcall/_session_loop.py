@@ -448,7 +448,7 @@ class SessionLoop:
         try:
             return self._send_registration(timeout, self.incarnation)
         except GatewayError as e:
-            if e.code == "FAILED_PRECONDITION" and e.reason not in ("EPOCH_ENDED", "EPOCH_UNKNOWN"):
+            if e.code == "FAILED_PRECONDITION" and e.reason not in ("EPOCH_ENDED", "EPOCH_UNKNOWN", "RUN_CONFLICT"):
                 return self._resolve_in_doubt(e, timeout)
             raise
 
@@ -467,6 +467,7 @@ class SessionLoop:
                 joining=is_joining,
                 unready=self.is_unready and not is_joining,
                 leader_ineligible=not description.leader_eligible,
+                run=description.run or "",
                 client_version=_VERSION,
             )
             reply = self._calls.call(REGISTER_NODE, request, timeout)

@@ -45,8 +45,17 @@ def _includes(view: ClusterView, registration: Registration) -> bool:
     return view.revision.registry_id == registered.registry_id and view.revision.number >= registered.number
 
 
-def describe_wait(view: ClusterView) -> str:
-    """Completes the sentence "The node is waiting for"."""
+def describe_wait(view: ClusterView, node_id: int, obstacle: Optional[str]) -> str:
+    """Completes the sentence "The node is waiting for".
+
+    ``obstacle`` is what prevents the next epoch according to the gateway, if the node has requested it.
+    """
+    has_begun = view.bootstrap_confirmed or view.bootstrap_node_id is not None
+    if has_begun and node_id in view.nodes and view.nodes[node_id].run != view.run:
+        current = "the unnamed run" if view.run is None else f"run {view.run}"
+        return f"the end of {current}" + (f", which is waiting for {obstacle}" if obstacle else "")
+    if obstacle:
+        return obstacle
     if not view.bootstrap_confirmed:
         holder = "a node" if view.bootstrap_node_id is None else f"node {view.bootstrap_node_id}"
         return f"{holder} to bootstrap the cluster"

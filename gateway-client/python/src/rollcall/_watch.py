@@ -39,6 +39,9 @@ class ClusterView:
 
     ``leader_id`` and ``bootstrap_node_id`` are None if there is no such node. ``bootstrap_confirmed`` is true once
     the choice of bootstrap node (the node that creates the cluster) is final in the current ``epoch``.
+
+    ``run`` names the run that the epoch belongs to, and is None if that run is unnamed or has not begun. The view of a
+    :class:`ClusterMember` omits the nodes of other runs than its own (B10).
     """
 
     all_nodes: Mapping[int, Node]
@@ -49,6 +52,7 @@ class ClusterView:
     bootstrap_confirmed: bool
     epoch: int
     revision: Revision
+    run: Optional[str]
 
     @functools.cached_property
     def nodes(self) -> Mapping[int, Node]:
@@ -76,6 +80,13 @@ class ClusterView:
     @property
     def leader(self) -> Optional[Node]:
         return None if self.leader_id is None else self.nodes.get(self.leader_id)
+
+    def _of_run(self, run: Optional[str]) -> "ClusterView":
+        """Removes the nodes of other runs, so that the application cannot take them for peers."""
+        if all(node.run == run for node in self.all_nodes.values()):
+            return self
+        nodes = {node.id: node for node in self.all_nodes.values() if node._is_visible_to(run)}
+        return replace(self, all_nodes=nodes, leader_id=self.leader_id if self.leader_id in nodes else None)
 
 
 class WatchListener:
@@ -271,6 +282,7 @@ class WatchStream:
 
     Both callbacks run on that thread, and must not block. ``on_change`` follows each new status. ``on_node`` precedes
     it, and also receives the entries that no view shows, because the same message replaces them. Snapshots bypass it.
+    ``view_filter`` derives the published view from ``unfiltered_view``, which has all nodes of the namespace.
     """
 
     def __init__(
@@ -279,9 +291,12 @@ class WatchStream:
         reads: Reads,
         on_change: Callable[[], None] = lambda: None,
         on_node: Optional[NodeObserver] = None,
+        view_filter: Callable[[ClusterView], ClusterView] = lambda view: view,
     ) -> None:
         self.connections = calls.connections
         self.status = _Status()
+        self.unfiltered_view: Optional[ClusterView] = None
+        self._view_filter = view_filter
         self._calls = calls
         self._reads = reads
         self._on_change = on_change
@@ -361,7 +376,10 @@ class WatchStream:
                     if self.status.outage is not None:
                         _log.info("The watch has reconnected to the gateway")
                     failures, can_resume = 0, True
-                    self._publish(_Status(view, time.monotonic() - age, age))
+                    # Listeners and iterators recognize an unchanged view by its identity.
+                    filtered = self.status.view if view is self.unfiltered_view else self._view_filter(view)
+                    self.unfiltered_view = view
+                    self._publish(_Status(filtered, time.monotonic() - age, age))
                 cause = GatewayError("the gateway closed the stream", "UNAVAILABLE")
             except _GapError as e:
                 can_resume = False
@@ -390,7 +408,7 @@ class WatchStream:
 
     def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[tuple[ClusterView, float]]:
         """Yields the view and its age after each message that completes or confirms it, until the stream closes."""
-        previous_view = self.status.view if can_resume else None
+        previous_view = self.unfiltered_view if can_resume else None
         request = pb.WatchNodesRequest()
         if previous_view is not None:
             request.after_revision = previous_view.revision.number
@@ -504,6 +522,7 @@ class _ViewBuilder:
             part.bootstrap.confirmed,
             part.bootstrap.epoch,
             revision,
+            part.bootstrap.run or None,
         )
         self._parts, self._parts_revision = {}, None
 
@@ -532,7 +551,13 @@ class _ViewBuilder:
                 view = replace(view, leader_id=_leader_id(state), term=state.term, conflict=LeaderConflict._of(state))
             elif kind == "bootstrap":
                 state, holder = message.bootstrap, _bootstrap_node_id(message.bootstrap)
-                view = replace(view, bootstrap_node_id=holder, bootstrap_confirmed=state.confirmed, epoch=state.epoch)
+                view = replace(
+                    view,
+                    bootstrap_node_id=holder,
+                    bootstrap_confirmed=state.confirmed,
+                    epoch=state.epoch,
+                    run=state.run or None,
+                )
         self.view = replace(view, all_nodes=nodes, revision=revision)
 
     def _set_node(self, nodes: Dict[int, Node], node_id: int, node: Optional[Node]) -> None:

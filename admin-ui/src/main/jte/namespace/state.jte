@@ -26,6 +26,7 @@
         @if(unregistered > 0)<a class="small" id="show-offline" href="?state=offline">${Formats.number(unregistered)} offline and not counted</a>@endif
         @if(model.nodes().count(State.OUTDATED) > 0)<a class="small" id="show-outdated" href="?state=outdated">${Formats.number(model.nodes().count(State.OUTDATED))} outdated</a>@endif
     </p>
+    @if(summary.run().isPresent())<p data-testid="run">Run <code>${summary.run().get()}</code></p>@endif
     <p class="small" data-testid="epoch">Epoch ${Formats.number(summary.epoch())}, ${model.bootstrapLabel()}. Bootstrap policy: <span class="nowrap">${summary.bootstrapPolicy()}</span></p>
 </section>
 @if(!summary.issues().isEmpty())

@@ -31,14 +31,16 @@ subject: _descriptor.FieldDescriptor
 traffic: _descriptor.FieldDescriptor
 
 class BootstrapState(_message.Message):
-    __slots__ = ["bootstrap_node_id", "confirmed", "epoch"]
+    __slots__ = ["bootstrap_node_id", "confirmed", "epoch", "run"]
     BOOTSTRAP_NODE_ID_FIELD_NUMBER: _ClassVar[int]
     CONFIRMED_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
+    RUN_FIELD_NUMBER: _ClassVar[int]
     bootstrap_node_id: int
     confirmed: bool
     epoch: int
-    def __init__(self, epoch: _Optional[int] = ..., bootstrap_node_id: _Optional[int] = ..., confirmed: bool = ...) -> None: ...
+    run: str
+    def __init__(self, epoch: _Optional[int] = ..., bootstrap_node_id: _Optional[int] = ..., confirmed: bool = ..., run: _Optional[str] = ...) -> None: ...
 
 class ClusterSummary(_message.Message):
     __slots__ = ["expected", "health", "issues", "nodes", "not_ready", "since", "software"]
@@ -292,7 +294,7 @@ class LeaderState(_message.Message):
     def __init__(self, leader_id: _Optional[int] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ...) -> None: ...
 
 class NodeInfo(_message.Message):
-    __slots__ = ["capabilities", "client_version", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "status", "unready"]
+    __slots__ = ["capabilities", "client_version", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "run", "status", "unready"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -313,6 +315,7 @@ class NodeInfo(_message.Message):
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
+    RUN_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
     UNREADY_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
@@ -328,9 +331,10 @@ class NodeInfo(_message.Message):
     node_id: int
     port: int
     revision: int
+    run: str
     status: str
     unready: bool
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ..., unready: bool = ..., client_version: _Optional[str] = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ..., unready: bool = ..., client_version: _Optional[str] = ..., run: _Optional[str] = ...) -> None: ...
 
 class NodeSummary(_message.Message):
     __slots__ = ["address", "message", "node_id", "reason", "since", "state"]
@@ -393,7 +397,7 @@ class RecoverClusterResponse(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class RegisterNodeRequest(_message.Message):
-    __slots__ = ["capabilities", "client_version", "exclusive", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "unready", "waited_ms"]
+    __slots__ = ["capabilities", "client_version", "exclusive", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "run", "unready", "waited_ms"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -414,6 +418,7 @@ class RegisterNodeRequest(_message.Message):
     NODES_LIMIT_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
+    RUN_FIELD_NUMBER: _ClassVar[int]
     UNREADY_FIELD_NUMBER: _ClassVar[int]
     WAITED_MS_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
@@ -429,9 +434,10 @@ class RegisterNodeRequest(_message.Message):
     node_id: int
     nodes_limit: int
     port: int
+    run: str
     unready: bool
     waited_ms: int
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ..., client_version: _Optional[str] = ..., exclusive: bool = ..., waited_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ..., client_version: _Optional[str] = ..., exclusive: bool = ..., waited_ms: _Optional[int] = ..., run: _Optional[str] = ...) -> None: ...
 
 class RegisterNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "heartbeat_interval_ms", "is_bootstrap", "leader", "message", "node_id", "node_timeout_ms", "nodes", "registry_id", "registry_version", "revision", "status", "term"]

@@ -22,6 +22,9 @@ final class NodeTable {
         columns.put("NAME", node -> node.path("name").asText(""));
         columns.put("ROLE", NodeTable::role);
         columns.put("STATE", node -> node.path("state").asText());
+        if (nodes.stream().anyMatch(node -> node.hasNonNull("run"))) {
+            columns.put("RUN", node -> node.path("run").asText(""));
+        }
         columns.put("ADDRESS", node -> node.path("address").asText());
         columns.put("SEEN", node -> Formats.ago(node.path("last_seen")));
         columns.put("CAPABILITIES", node -> String.join(",", Formats.capabilities(node)));

@@ -13,7 +13,7 @@ record StatusText(Output output) {
 
     void printAll(JsonNode all) {
         output.table(
-                List.of("NAMESPACE", "HEALTH", "READY", "RUNS", "LEADER", "SINCE", "ISSUE"),
+                List.of("NAMESPACE", "HEALTH", "READY", "SOFTWARE", "LEADER", "SINCE", "ISSUE"),
                 all.path("namespaces").valueStream().map(StatusText::row).toList());
         all.path("gateway_issues").forEach(this::printIssue);
         if (all.path("namespaces").valueStream().anyMatch(cluster -> !cluster.path("issues")
@@ -37,7 +37,7 @@ record StatusText(Output output) {
     void printOne(JsonNode status, List<JsonNode> rows, boolean isAdministrator) {
         String software = text(status, "software");
         output.line(text(status, "namespace") + (software.isEmpty() ? "" : " (" + software + ")") + ": "
-                + text(status, "health") + ", " + Formats.readyCount(status) + " ready");
+                + text(status, "health") + ", " + Formats.readyCount(status) + " ready" + (status.hasNonNull("run") ? " in run " + text(status, "run") : ""));
         output.line(
                 (status.hasNonNull("leader") ? "leader: node " + text(status.path("leader"), "node_id") : "no leader")
                         + ", term " + text(status, "term") + "; epoch " + text(status, "epoch") + ", bootstrap "

@@ -95,7 +95,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private void onView(ClusterView view) {
-        requester.onView(view);
+        // A request for the next epoch is pointless while another run has ready members, which this view omits.
+        session.watch().unfilteredView().ifPresent(requester::onView);
         onChange();
     }
 
@@ -131,7 +132,10 @@ public final class ClusterMember implements AutoCloseable {
         return loop.state();
     }
 
-    /** Returns the namespace's latest known state, which is kept during an outage, or empty if none is known yet. */
+    /**
+     * Returns the namespace's latest known state, without the nodes of other runs, or empty if none is known yet. The
+     * view is kept during an outage.
+     */
     public Optional<ClusterView> view() {
         return watch.view();
     }
@@ -254,7 +258,7 @@ public final class ClusterMember implements AutoCloseable {
 
     private String describeWait() {
         return view().filter(view -> loop.outage().isEmpty())
-                .map(view -> requester.describeWait().orElseGet(() -> StartFinder.describeWait(view)))
+                .map(view -> StartFinder.describeWait(view, nodeId, requester.describeWait()))
                 .orElseGet(this::describeGateway);
     }
 
@@ -338,7 +342,9 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Replaces the node's address, capabilities and metadata in the background, like {@link NodeSession#update}.
+     * The node stays in its run.
      *
+     * @throws IllegalArgumentException if the description names another run
      * @throws IllegalStateException if the session has ended
      */
     public void update(NodeDescription description) {

@@ -8,7 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state of a namespace at one revision. Immutable.
+ * The state of a namespace at one revision. The view of a {@link ClusterMember} omits the nodes of other runs (B10).
+ * Immutable.
  *
  * @param allNodes the nodes by id, including failed nodes that the gateway has not removed yet. To find peers, use
  *     {@link #nodes}.
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param epoch the bootstrap epoch, which increases each time the cluster has to be bootstrapped again
  * @param bootstrapNodeId the id of the node that received this epoch's grant, or empty if there is none or it is unknown
  * @param bootstrapConfirmed whether the grant is final, so that no other node can bootstrap in this epoch (B3)
+ * @param run the name of the run that the epoch belongs to, or empty if that run is unnamed or has not begun
  */
 public record ClusterView(
         SortedMap<Integer, Node> allNodes,
@@ -27,7 +29,7 @@ public record ClusterView(
         long epoch,
         OptionalInt bootstrapNodeId,
         boolean bootstrapConfirmed,
-        Revision revision) {
+        Revision revision, Optional<String> run) {
 
     public ClusterView {
         allNodes = Collections.unmodifiableSortedMap(new TreeMap<>(allNodes));

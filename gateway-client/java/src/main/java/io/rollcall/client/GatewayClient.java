@@ -188,6 +188,7 @@ public final class GatewayClient implements AutoCloseable {
      * Starts to register this node as a joining member of a cluster that keeps its state on disk. Returns immediately.
      * The namespace must have {@code bootstrap-policy: once}.
      *
+     * @throws IllegalArgumentException if the description names a run
      * @throws UncheckedIOException if the epoch file is unreadable or damaged
      * @throws IllegalStateException if the client's certificate does not belong to a node, or belongs to an ephemeral
      *     one (E6)

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param unready whether the node has taken back its ready report; see {@link ClusterMember#setReady}
  * @param leaderEligible whether the node can bootstrap or lead the cluster
  * @param clientVersion the Rollcall version of the node's client, such as {@code 0.1.0}, or empty if it sent none
+ * @param run the name of the node's {@linkplain NodeDescription#run(String) run}, or empty for the unnamed run
  */
 public record Node(
         int id,
@@ -36,7 +37,8 @@ public record Node(
         boolean joining,
         boolean unready,
         boolean leaderEligible,
-        Optional<String> clientVersion) {
+        Optional<String> clientVersion,
+ Optional<String> run) {
 
     public Node {
         capabilities = List.copyOf(capabilities);

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import java.util.Optional;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.text.FieldRules;
@@ -20,6 +21,7 @@ public final class NodeDescription {
     private final Map<String, String> metadata;
     private final long memberOfEpoch;
     private final boolean leaderEligible;
+    private final @Nullable String run;
 
     private NodeDescription(
             String host,
@@ -27,7 +29,7 @@ public final class NodeDescription {
             List<String> capabilities,
             Map<String, String> metadata,
             long memberOfEpoch,
-            boolean leaderEligible) {
+            boolean leaderEligible, @Nullable String run) {
         try {
             this.host = Host.connectable(host);
         } catch (BadAddressException e) {
@@ -44,6 +46,7 @@ public final class NodeDescription {
         this.metadata = Map.copyOf(metadata);
         this.memberOfEpoch = memberOfEpoch;
         this.leaderEligible = leaderEligible;
+        this.run = run;
         RULES.checkDetails(this.capabilities, this.metadata);
     }
 
@@ -55,12 +58,12 @@ public final class NodeDescription {
      * @param port 1 to 65535
      */
     public static NodeDescription of(String host, int port) {
-        return new NodeDescription(host, port, List.of(), Map.of(), 0, true);
+        return new NodeDescription(host, port, List.of(), Map.of(), 0, true, null);
     }
 
     /** Returns a copy with these capabilities: at most 64, each of 1 to 128 printable characters. */
     public NodeDescription capabilities(String... capabilities) {
-        return new NodeDescription(host, port, List.of(capabilities), metadata, memberOfEpoch, leaderEligible);
+        return new NodeDescription(host, port, List.of(capabilities), metadata, memberOfEpoch, leaderEligible, run);
     }
 
     /**
@@ -68,7 +71,7 @@ public final class NodeDescription {
      * value at most 1,024.
      */
     public NodeDescription metadata(Map<String, String> metadata) {
-        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, leaderEligible);
+        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, leaderEligible, run);
     }
 
     /**
@@ -76,7 +79,7 @@ public final class NodeDescription {
      * {@code epoch}. Use this when a legacy node restarts and still has its Raft log.
      */
     public NodeDescription memberOfEpoch(long epoch) {
-        return new NodeDescription(host, port, capabilities, metadata, epoch, leaderEligible);
+        return new NodeDescription(host, port, capabilities, metadata, epoch, leaderEligible, run);
     }
 
     /**
@@ -84,7 +87,24 @@ public final class NodeDescription {
      * (B8). {@link GatewayClient#register} implies this.
      */
     public NodeDescription notLeaderEligible() {
-        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, false);
+        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, false, run);
+    }
+
+    /**
+     * Returns a copy for a member of the named run, such as one repetition of an experiment. The member joins only
+     * members of that run, and its views omit the nodes of other runs. While another run is in progress, it waits (B10).
+     * Only {@link GatewayClient#join} accepts a run, without an epoch file and under the policy {@code when-empty}.
+     *
+     * @param name 1 to 128 ASCII letters, digits or any of {@code .,:=+-_/@}
+     */
+    public NodeDescription run(String name) {
+        RULES.checkRun(name);
+        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, leaderEligible, name);
+    }
+
+    /** Returns the name of the node's run, or empty for the unnamed run. */
+    public Optional<String> run() {
+        return Optional.ofNullable(run);
     }
 
     /** Returns the host in its canonical form, in which an IPv6 address has no brackets. */
@@ -118,7 +138,7 @@ public final class NodeDescription {
     }
 
     private List<Object> values() {
-        return List.of(host, port, capabilities, metadata, memberOfEpoch, leaderEligible);
+        return List.of(host, port, capabilities, metadata, memberOfEpoch, leaderEligible, run().orElse(""));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.rollcall.text;
 
+import java.util.regex.Pattern;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ public record FieldRules(Function<String, RuntimeException> refusal) {
     private static final int MAX_METADATA_ENTRIES = 64;
     private static final int MAX_NAME_LENGTH = 128;
     private static final int MAX_METADATA_VALUE_LENGTH = 1024;
+    private static final Pattern RUN = Pattern.compile("[A-Za-z0-9.,:=+_/@-]+");
 
     /** Checks the number, the lengths and the characters of a node's capabilities and metadata. */
     public void checkDetails(List<String> capabilities, Map<String, String> metadata) {
@@ -30,6 +32,14 @@ public record FieldRules(Function<String, RuntimeException> refusal) {
             bytes += (entry.getKey() + entry.getValue()).getBytes(StandardCharsets.UTF_8).length;
         }
         atMost("metadata", bytes, MAX_METADATA_BYTES, "bytes in total");
+    }
+
+    /** Checks the name of a run. It appears in the gateway's own advice, so it must not be able to form a sentence. */
+    public void checkRun(String run) {
+        checkText("run", run, 1, MAX_NAME_LENGTH);
+        if (!RUN.matcher(run).matches()) {
+            throw refusal.apply("run: invalid character (expected: ASCII letters, digits or any of .,:=+-_/@)");
+        }
     }
 
     /** Checks a count of {@code unit}, which is a plural such as "entries". */

@@ -86,6 +86,7 @@ public record NodeApi(NodeActions actions) {
         json.put("last_seen", rounded(node.lastSeen()));
         json.put("joined_at", rounded(node.entry().joinedAt()));
         json.put("epoch", node.entry().epoch());
+        json.put("run", node.details().run());
         json.put("metadata", new TreeMap<>(node.details().metadata()));
         json.put("client_version", node.details().clientVersion());
         json.put("leader", node.leader());

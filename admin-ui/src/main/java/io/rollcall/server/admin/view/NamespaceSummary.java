@@ -43,6 +43,11 @@ public record NamespaceSummary(
         return cluster.total();
     }
 
+    /** Returns the name of the current epoch's run, or empty if it has none. */
+    public Optional<String> run() {
+        return Optional.ofNullable(cluster.state().bootstrap().run());
+    }
+
     public Health health() {
         return cluster.health();
     }

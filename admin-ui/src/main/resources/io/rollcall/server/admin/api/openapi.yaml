@@ -935,7 +935,7 @@ components:
         gateway_uptime: {type: integer, format: int64}
     Cluster:
       type: object
-      required: [health, since, expected, software, revision, epoch, bootstrap, bootstrap_policy, term, leader, conflict,
+      required: [health, since, expected, software, revision, epoch, run, bootstrap, bootstrap_policy, term, leader, conflict,
         nodes, issues]
       properties:
         health:
@@ -950,6 +950,7 @@ components:
         software: {type: string, description: "What the members run, such as etcd, or an empty string."}
         revision: {type: integer, format: int64}
         epoch: {type: integer, format: int64}
+        run: {type: [string, "null"], description: "The name of the epoch's run, or null if it has none."}
         bootstrap: {type: string, enum: [open, granted, confirmed]}
         bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         term: {type: integer, format: int64}
@@ -1261,8 +1262,8 @@ components:
             register.
         reason:
           type: string
-          enum: ["", creating_the_cluster, waiting_for_the_bootstrap, starting, earlier_epoch, server_failed,
-            no_heartbeats, stopped, cluster_reset, cannot_start, cannot_serve, rejoining, no_ready_member]
+          enum: ["", creating_the_cluster, waiting_for_the_bootstrap, waiting_for_another_run, starting, earlier_epoch,
+            server_failed, no_heartbeats, stopped, cluster_reset, cannot_start, cannot_serve, rejoining, no_ready_member]
           description: Why a registered node or a missing member is not ready. Otherwise empty.
         message:
           type: string
@@ -1277,6 +1278,7 @@ components:
         last_seen: {type: string, format: date-time}
         joined_at: {type: string, format: date-time}
         epoch: {type: integer, format: int64, description: The epoch in which the node registered.}
+        run: {type: [string, "null"], description: "The name of the node's run, or null if it has none."}
         metadata: {type: object, additionalProperties: {type: string}}
         leader: {type: boolean}
         bootstrap_node: {type: boolean}

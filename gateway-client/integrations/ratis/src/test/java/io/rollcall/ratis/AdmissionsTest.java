@@ -62,6 +62,6 @@ class AdmissionsTest {
                 true,
                 false,
                 true,
-                Optional.empty());
+                Optional.empty(), Optional.empty());
     }
 }

@@ -13,24 +13,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param holder the node that received the bootstrap grant, as it registered, or null if there is none
  * @param expired the members whose lease has expired, and that no session has replaced (B4)
+ * @param run the run that the epoch belongs to, or an empty string (B10)
  */
 record FakeBootstrap(
-        long epoch, @Nullable NodeInfo holder, boolean isConfirmed, boolean hasDisks, List<NodeInfo> expired) {
+        long epoch, @Nullable NodeInfo holder, boolean isConfirmed, boolean hasDisks, List<NodeInfo> expired, String run) {
 
-    FakeBootstrap(long epoch, @Nullable NodeInfo holder, boolean isConfirmed) {
-        this(epoch, holder, isConfirmed, false, List.of());
+    FakeBootstrap(long epoch, @Nullable NodeInfo holder, boolean isConfirmed, String run) {
+        this(epoch, holder, isConfirmed, false, List.of(), run);
     }
 
     static FakeBootstrap open(long epoch) {
-        return new FakeBootstrap(epoch, null, false);
+        return new FakeBootstrap(epoch, null, false, "");
     }
 
     FakeBootstrap withMember(boolean hasDisk) {
-        return new FakeBootstrap(epoch, holder, isConfirmed, hasDisks || hasDisk, expired);
+        return new FakeBootstrap(epoch, holder, isConfirmed, hasDisks || hasDisk, expired, run);
     }
 
     FakeBootstrap withExpired(Stream<NodeInfo> members) {
-        return new FakeBootstrap(epoch, holder, isConfirmed, hasDisks, members.toList());
+        return new FakeBootstrap(epoch, holder, isConfirmed, hasDisks, members.toList(), run);
     }
 
     boolean isOpen() {
@@ -58,7 +59,7 @@ record FakeBootstrap(
             throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
         }
         if (isHeldBy(node.getIncarnation())) {
-            return new FakeBootstrap(epoch, holder, true, hasDisks, expired);
+            return new FakeBootstrap(epoch, holder, true, hasDisks, expired, run);
         }
         if (!isConfirmed && !node.getLeaderIneligible()) {
             throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "BOOTSTRAP_PENDING");
@@ -68,7 +69,7 @@ record FakeBootstrap(
 
     BootstrapState toMessage() {
         BootstrapState.Builder state =
-                BootstrapState.newBuilder().setEpoch(epoch).setConfirmed(isConfirmed);
+                BootstrapState.newBuilder().setEpoch(epoch).setConfirmed(isConfirmed).setRun(run);
         return (holder == null ? state : state.setBootstrapNodeId(holder.getNodeId())).build();
     }
 }

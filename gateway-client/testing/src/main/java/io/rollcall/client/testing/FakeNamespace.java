@@ -300,6 +300,9 @@ final class FakeNamespace {
             throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "SESSION_ENDED");
         }
         bootstrap.checkMembership(request.getMemberOfEpoch());
+        if (!request.getRun().isEmpty() && (!bootstrapsWhenEmpty || bootstrap.hasDisks())) {
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "RUN_CONFLICT");
+        }
         NodeInfo earlier = nodes.get(request.getNodeId());
         boolean isRetry = earlier != null && earlier.getIncarnation() == request.getIncarnation();
         if (earlier != null
@@ -324,6 +327,7 @@ final class FakeNamespace {
                 .setJoining(isJoining)
                 .setUnready((earlier != null && isRetry) ? earlier.getUnready() : request.getUnready())
                 .setLeaderIneligible(request.getLeaderIneligible())
+                .setRun(request.getRun())
                 .setClientVersion(request.getClientVersion())
                 .setEpoch(bootstrap.epoch())
                 .setNodeId(request.getNodeId())
@@ -353,7 +357,7 @@ final class FakeNamespace {
                 if (holder != null) {
                     drop(holder.getNodeId(), SessionEnd.SESSION_END_RESET);
                 }
-                setBootstrap(new FakeBootstrap(request.getMemberOfEpoch(), null, true));
+                setBootstrap(new FakeBootstrap(request.getMemberOfEpoch(), null, true, request.getRun()));
             }
             return;
         }
@@ -365,7 +369,7 @@ final class FakeNamespace {
                     .setNodeId(request.getNodeId())
                     .setIncarnation(request.getIncarnation())
                     .build();
-            setBootstrap(new FakeBootstrap(bootstrap.epoch(), holder, !request.getJoining()));
+            setBootstrap(new FakeBootstrap(bootstrap.epoch(), holder, !request.getJoining(), request.getRun()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import java.util.Objects;
 import io.rollcall.server.base.identity.Session;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  *     cluster was bootstrapped before this registry existed
  * @param confirmed whether the bootstrap is final, so that no other node can receive a grant in this epoch (B4)
  * @param hasDisks whether a member has kept the cluster's state on disk, so that only a reset ends the epoch (B4)
+ * @param run the run that the epoch belongs to (B10). Null if that run is unnamed, or if the state is open
  */
-public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed, boolean hasDisks) {
+public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed, boolean hasDisks, @Nullable String run) {
 
     static Bootstrap open(long epoch) {
-        return new Bootstrap(epoch, null, false, false);
+        return new Bootstrap(epoch, null, false, false, null);
     }
 
     /** Returns whether the grant is still available: no node has received it, and the cluster is not known to exist. */
@@ -44,17 +46,28 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
         return !isOpen();
     }
 
-    Bootstrap grantedTo(Session session) {
-        return new Bootstrap(bootstrapNode == null ? epoch : Math.addExact(epoch, 1), session, false, false);
+    /** Returns whether the epoch belongs to another run than the node's. A service without a run serves every run. */
+    public boolean excludes(Node node) {
+        String nodesRun = node.details().run();
+        return isInitiated() && !Objects.equals(run, nodesRun) && (nodesRun != null || node.role().isLeaderEligible());
+    }
+
+    /** Returns a phrase such as "run seed-3". */
+    String describeRun() {
+        return run == null ? "the unnamed run" : "run " + run;
+    }
+
+    Bootstrap grantedTo(Session session, @Nullable String holdersRun) {
+        return new Bootstrap(bootstrapNode == null ? epoch : Math.addExact(epoch, 1), session, false, false, holdersRun);
     }
 
     Bootstrap asConfirmed() {
-        return new Bootstrap(epoch, bootstrapNode, true, hasDisks);
+        return new Bootstrap(epoch, bootstrapNode, true, hasDisks, run);
     }
 
     /** Returns the state after a node has become a member. */
     Bootstrap withMember(boolean hasDisk) {
-        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk);
+        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk, run);
     }
 
     /** Returns the open state of the following epoch. */
@@ -63,7 +76,7 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
     }
 
     /** Returns the state of a cluster that was bootstrapped before this registry existed, by an unknown node. */
-    static Bootstrap adopted(long epoch) {
-        return new Bootstrap(epoch, null, true, false);
+    static Bootstrap adopted(long epoch, @Nullable String run) {
+        return new Bootstrap(epoch, null, true, false, run);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Decides what a registration means for the bootstrap: whether the node receives the grant, confirms another node's
- * grant, proves that a cluster already exists, or is refused (B1, B3, B4, B7, B8).
+ * grant, proves that a cluster already exists, or is refused (B1, B3, B4, B7, B8, B10).
  *
  * @param after the bootstrap state after the registration
  */
@@ -28,9 +28,44 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
 
     /** Returns the decision for a session that is new in this epoch. Call {@link #checkEpoch} first. */
     static BootstrapDecision of(RegisterNode request, Session session, NamespaceState state) {
-        return state.bootstrap().confirmed()
+        if (request.details().run() != null && request.memberOfEpoch() == 0) {
+            requireRepeatable(request.policy(), state.bootstrap());
+        }
+        BootstrapDecision decision = state.bootstrap().confirmed()
                 ? afterConfirmation(request, session, state)
                 : beforeConfirmation(request, session, state);
+        if (decision.after.excludes(request.newNode(session, decision.after.epoch()))) {
+            requireAbleToWait(request, decision.after);
+        }
+        return decision;
+    }
+
+    /** Refuses a named run where only a reset ends an epoch, because each further run would wait forever. */
+    private static void requireRepeatable(BootstrapPolicy policy, Bootstrap current) {
+        if (current.hasDisks()) {
+            throw Refusal.RUN_CONFLICT.because("run: this namespace has a cluster with disks, so no other run can"
+                    + " start; use a separate namespace with the bootstrap policy when-empty");
+        }
+        if (policy == BootstrapPolicy.ONCE) {
+            throw Refusal.RUN_CONFLICT.because("run: this namespace's bootstrap policy is once, so no second run could"
+                    + " start; ask its administrator to set bootstrap-policy to when-empty, or omit the run");
+        }
+    }
+
+    /** A node of another run may only wait as a new, joining node. Any other node would enter the wrong cluster. */
+    private static void requireAbleToWait(RegisterNode request, Bootstrap current) {
+        String situation = "run: epoch " + current.epoch() + " belongs to " + current.describeRun();
+        if (request.memberOfEpoch() != 0) {
+            // A registry that has lost its data may reuse an epoch's number. Until the new grant is confirmed, another
+            // member can still void it (B7).
+            if (current.confirmed()) {
+                throw Refusal.EPOCH_ENDED.because(
+                        situation + "; leave the old cluster, and then register as a new node");
+            }
+        } else if (!request.role().isJoining() || request.hasDisk()) {
+            throw Refusal.RUN_CONFLICT.because(situation + ", and a node with a disk or without the ready step cannot"
+                    + " wait for another run; use a separate namespace, or reset the cluster after that run has ended");
+        }
     }
 
     /** Only the policy when-empty grants the bootstrap again, and only if the confirmed cluster is gone (B4). */
@@ -39,7 +74,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
                 && request.role() == NodeRole.JOINING
                 && request.memberOfEpoch() == 0
                 && isClusterGoneAfter(request, session, state);
-        return mayBootstrapAgain ? grant(state.bootstrap().next(), session) : join(state.bootstrap());
+        return mayBootstrapAgain ? grant(state.bootstrap().next(), session, request) : join(state.bootstrap());
     }
 
     /** The new session may replace the last member, whether that member is live or has expired. */
@@ -63,10 +98,10 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
             return join(remaining);
         }
         if (request.memberOfEpoch() != 0) {
-            return new BootstrapDecision(Outcome.ADOPT, Bootstrap.adopted(request.memberOfEpoch()));
+            return new BootstrapDecision(Outcome.ADOPT, Bootstrap.adopted(request.memberOfEpoch(), request.details().run()));
         }
         if (holder.isEmpty() || replacesHolder) {
-            return grant(current, session);
+            return grant(current, session, request);
         }
         // A second node confirms the grant only if the holder does not use the ready step (B3).
         return join(isHolderJoining ? current : current.asConfirmed());
@@ -76,8 +111,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         return new BootstrapDecision(Outcome.JOIN, bootstrap);
     }
 
-    private static BootstrapDecision grant(Bootstrap bootstrap, Session session) {
-        return new BootstrapDecision(Outcome.GRANT, bootstrap.grantedTo(session));
+    private static BootstrapDecision grant(Bootstrap bootstrap, Session session, RegisterNode request) {
+        return new BootstrapDecision(Outcome.GRANT, bootstrap.grantedTo(session, request.details().run()));
     }
 
     /** Refuses a member of any cluster other than the confirmed one, and a member of an epoch that has ended (B7). */

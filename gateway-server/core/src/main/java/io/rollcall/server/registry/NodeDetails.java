@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param host a host name or an IP address; IPv6 addresses have no brackets
  * @param port the node's port, from 1 to 65535
  * @param clientVersion the Rollcall version of the node's client, or null if it sent none
+ * @param run the name of the node's run, or null for the unnamed run (B10)
  */
 public record NodeDetails(
         String host,
         int port,
         List<String> capabilities,
         Map<String, String> metadata,
-        @Nullable String clientVersion) {
+        @Nullable String clientVersion,
+        @Nullable String run) {
     public static final int MAX_VERSION_LENGTH = 64;
 
     /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
@@ -59,10 +61,15 @@ public record NodeDetails(
         capabilities = intern(capabilities);
         metadata = intern(metadata);
         clientVersion = clientVersion == null ? null : intern(clientVersion);
+        run = run == null ? null : intern(run);
     }
 
     public NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {
-        this(host, port, capabilities, metadata, null);
+        this(host, port, capabilities, metadata, null, null);
+    }
+
+    public NodeDetails inRun(@Nullable String name) {
+        return new NodeDetails(host, port, capabilities, metadata, clientVersion, name);
     }
 
     private static List<String> intern(List<String> texts) {
@@ -155,7 +162,8 @@ public record NodeDetails(
     public int estimatedBytes() {
         // All versions count the same, so that a namespace that has used up its memory can still upgrade its clients.
         int version = clientVersion == null ? 0 : STRING_OVERHEAD_BYTES + MAX_VERSION_LENGTH;
-        return bytes() + version + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());
+        int runBytes = run == null ? 0 : STRING_OVERHEAD_BYTES + run.length();
+        return bytes() + version + runBytes + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());
     }
 
     /** Returns the total size of the metadata keys and values, in UTF-8 bytes. */

@@ -71,7 +71,7 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         // The recovery is not complete until the other members have rejoined, or have been replaced or retired (H1).
         // The epoch changes last, so that a retry completes a large command of which only a part was committed.
         endedMembers(draft.state()).forEach(member -> draft.expectIn(epoch, member, now));
-        draft.set(new Bootstrap(epoch, bootstrapNode, true, true), now);
+        draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null), now);
         return draft.state();
     }
 

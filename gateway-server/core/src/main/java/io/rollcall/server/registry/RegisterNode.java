@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import java.util.Objects;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Refusal;
@@ -109,6 +110,8 @@ public record RegisterNode(
         } else if (repeated.get().role().isLeaderEligible() != role.isLeaderEligible()) {
             throw Refusal.BAD_FIELD.because(
                     "leader_ineligible: cannot change during a session; register with a new incarnation");
+        } else if (!Objects.equals(repeated.get().details().run(), details.run())) {
+            throw Refusal.BAD_FIELD.because("run: cannot change during a session; register with a new incarnation");
         }
         BootstrapDecision.checkEpoch(memberOfEpoch, before.bootstrap());
         if (isExclusive && repeated.isEmpty()) {

@@ -57,6 +57,10 @@ public record ReportReady(
             throw Refusal.EPOCH_ENDED.because("epoch: another cluster exists in epoch " + epoch
                     + ", so this node's bootstrap grant is void; discard the cluster that this node has created");
         }
+        if (bootstrap.confirmed() && bootstrap.excludes(node)) {
+            throw Refusal.EPOCH_ENDED.because("epoch: epoch " + epoch + " belongs to " + bootstrap.describeRun()
+                    + ", which is not this node's run; discard the cluster that this node has joined");
+        }
         boolean isHolder = node.session().equals(holder);
         if (node.role().isLeaderEligible() && !bootstrap.confirmed() && !isHolder) {
             throw Refusal.BOOTSTRAP_PENDING.because(

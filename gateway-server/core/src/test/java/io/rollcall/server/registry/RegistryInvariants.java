@@ -221,7 +221,7 @@ final class RegistryInvariants {
     private static boolean isAdoption(ModelCommand command, Bootstrap result) {
         return command instanceof ModelCommand.Register register
                 && register.isEligible()
-                && result.equals(new Bootstrap(register.memberOfEpoch(), null, true, false));
+                && result.equals(new Bootstrap(register.memberOfEpoch(), null, true, false, null));
     }
 
     private static boolean hasJoiningHolder(NamespaceState state) {

@@ -181,7 +181,7 @@ class ProvisioningIT {
             assertReason(admin, "cluster reset " + name + " --reason x", 1, "NODES_RUNNING");
 
             String advice = new EpochWait(EpochWait.Kind.RESET, "", null, List.of())
-                    .remedy(new NamespaceName(name), new Bootstrap(1, null, true, false));
+                    .remedy(new NamespaceName(name), new Bootstrap(1, null, true, false, null));
             assertThat(admin.ok(advice.replaceFirst(".*'rollcall ([^']*)'.*", "$1 --yes"))
                             .out())
                     .startsWith("epoch 2 started");

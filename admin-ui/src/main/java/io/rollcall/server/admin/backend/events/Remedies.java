@@ -74,6 +74,7 @@ public final class Remedies {
             case EPOCH_ENDED ->
                 "a node that was never ready starts over automatically; keep any other node's data. If the new epoch is intended,"
                         + " move that data aside and restart the node; otherwise, read 'rollcall volume recover --help'";
+            case RUN_CONFLICT -> "give named runs their own namespace, with the bootstrap policy when-empty";
             case EPOCH_UNKNOWN -> "check whether the gateway has lost its data, or the node uses the wrong namespace";
             case BOOTSTRAP_PENDING -> "wait until the bootstrap node has reported ready";
             case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or raise quota-node-ids";

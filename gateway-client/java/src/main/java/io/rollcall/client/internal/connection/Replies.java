@@ -59,7 +59,12 @@ public final class Replies {
                 info.getJoining(),
                 info.getUnready(),
                 !info.getLeaderIneligible(),
-                Optional.of(info.getClientVersion()).filter(version -> !version.isEmpty()));
+                ifSet(info.getClientVersion()), ifSet(info.getRun()));
+    }
+
+    /** Converts a string field of the protocol, where an empty string means that the field is not set. */
+    public static Optional<String> ifSet(String field) {
+        return field.isEmpty() ? Optional.empty() : Optional.of(field);
     }
 
     private static List<Node> nodes(List<NodeInfo> infos) {

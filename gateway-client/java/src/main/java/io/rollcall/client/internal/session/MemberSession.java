@@ -31,9 +31,13 @@ public final class MemberSession {
             throw new IllegalStateException("node " + nodeId + " is ephemeral, but a member with a disk must keep"
                     + " its id; enroll an empty credentials directory with a join token that is not ephemeral");
         }
+        if (options.hasDisk() && description.run().isPresent()) {
+            throw new IllegalArgumentException("a named run cannot have an epoch file, because no further run could"
+                    + " start without a reset; omit either the run or the epoch file");
+        }
         loop = new SessionLoop(client, description, options, listener, new SystemScheduler(), new SecureRandom());
         reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
-        watch = new WatchLoop(calls, new SystemScheduler(), new SecureRandom());
+        watch = new WatchLoop(calls, new RunFilter(description.run()), new SystemScheduler(), new SecureRandom());
         observer = (revision, reply) -> loop.onRevision(revision);
         watch.subscribe(this::onView, () -> {});
     }

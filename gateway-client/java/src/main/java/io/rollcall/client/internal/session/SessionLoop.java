@@ -66,6 +66,7 @@ public final class SessionLoop {
     private final int nodeId;
     private final SessionOptions options;
     private final boolean isLeaderEligible;
+    private final Optional<String> run;
     private final DescriptionUpdates updates;
     private final SessionNotifier notifier;
     private final HeartbeatSender heartbeats;
@@ -111,6 +112,7 @@ public final class SessionLoop {
         this.nodeId = client.requireNodeId();
         this.options = options;
         this.isLeaderEligible = description.leaderEligible();
+        this.run = description.run();
         this.updates = new DescriptionUpdates(description, scheduler::nanoTime, random);
         this.notifier = new SessionNotifier(nodeId, listener);
         this.heartbeats = new HeartbeatSender(calls, random, this::onStreamBroken);
@@ -298,6 +300,9 @@ public final class SessionLoop {
         if (state.isTerminal()) {
             throw new IllegalStateException("the session of node " + nodeId + " has ended with state " + state);
         }
+        if (description.run().isPresent() && !description.run().equals(run)) {
+            throw new IllegalArgumentException("an update cannot change the run; close the member, and join again");
+        }
         if (updates.set(description) && outage().isEmpty()) { // An update must not shorten the backoff of an outage.
             sendHeartbeatSoon();
         }
@@ -406,7 +411,7 @@ public final class SessionLoop {
             if (Failures.hasCode(e, Status.Code.FAILED_PRECONDITION)
                     && !ExclusiveClaim.isRefusedBy(e)
                     && !e.hasReason("EPOCH_ENDED")
-                    && !e.hasReason("EPOCH_UNKNOWN")) {
+                    && !Failures.needsIntervention(e)) {
                 return resolveInDoubt(e, timeout, details);
             }
             throw e;
@@ -472,6 +477,7 @@ public final class SessionLoop {
                 .setJoining(joining)
                 .setUnready(isUnready && !joining)
                 .setLeaderIneligible(!isLeaderEligible)
+                .setRun(run.orElse(""))
                 .setHasDisk(options.hasDisk())
                 .setExclusive(options.isExclusive())
                 .setWaitedMs(claim.waitedMillis(scheduler.nanoTime()))

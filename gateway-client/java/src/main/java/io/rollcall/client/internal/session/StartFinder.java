@@ -74,8 +74,20 @@ public final class StartFinder {
                 && view.revision().number() >= registration.revision().number();
     }
 
-    /** Completes the sentence "The node is waiting for". */
-    public static String describeWait(ClusterView view) {
+    /**
+     * Completes the sentence "The node is waiting for".
+     *
+     * @param obstacle what prevents the next epoch according to the gateway, if the node has requested it
+     */
+    public static String describeWait(ClusterView view, int nodeId, Optional<String> obstacle) {
+        boolean hasBegun = view.bootstrapConfirmed() || view.bootstrapNodeId().isPresent();
+        if (hasBegun && view.find(nodeId).filter(self -> !self.run().equals(view.run())).isPresent()) {
+            return "the end of " + view.run().map(name -> "run " + name).orElse("the unnamed run")
+                    + obstacle.map(text -> ", which is waiting for " + text).orElse("");
+        }
+        if (obstacle.isPresent()) {
+            return obstacle.get();
+        }
         if (!view.bootstrapConfirmed()) {
             OptionalInt holder = view.bootstrapNodeId();
             return (holder.isPresent() ? "node " + holder.getAsInt() : "a node") + " to bootstrap the cluster";

@@ -152,7 +152,7 @@ public final class ViewAssembler {
                 bootstrap.getEpoch(),
                 bootstrap.hasBootstrapNodeId() ? OptionalInt.of(bootstrap.getBootstrapNodeId()) : OptionalInt.empty(),
                 bootstrap.getConfirmed(),
-                revision);
+                revision, Replies.ifSet(bootstrap.getRun()));
     }
 
     private void checkProgress(Revision revision) {

@@ -1,5 +1,6 @@
 package io.rollcall.client.internal.watch;
 
+import java.util.function.UnaryOperator;
 import io.grpc.Status;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
@@ -34,11 +35,13 @@ public final class WatchLoop {
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
     private final RetryingCalls calls;
+    private final UnaryOperator<ClusterView> filter;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
     private final SessionScheduler scheduler;
     private final Backoff backoff;
     private final LongBackoff longBackoff;
     private final ViewAssembler assembler = new ViewAssembler();
+    private volatile @Nullable ClusterView filteredView;
     private volatile boolean isClosed;
     /** When the view was last known to be current, as a {@link SessionScheduler#nanoTime} value. */
     private volatile long confirmedAt;
@@ -56,6 +59,12 @@ public final class WatchLoop {
     private boolean isStale;
 
     public WatchLoop(RetryingCalls calls, SessionScheduler scheduler, RandomGenerator random) {
+        this(calls, UnaryOperator.identity(), scheduler, random);
+    }
+
+    /** @param filter derives the view that callers and listeners receive from that of the whole namespace */
+    public WatchLoop(RetryingCalls calls, UnaryOperator<ClusterView> filter, SessionScheduler scheduler, RandomGenerator random) {
+        this.filter = filter;
         this.calls = calls;
         this.scheduler = scheduler;
         this.backoff = new Backoff(random);
@@ -68,6 +77,11 @@ public final class WatchLoop {
 
     /** Returns the current view, or empty until the first snapshot is complete. Never blocks. */
     public Optional<ClusterView> view() {
+        return Optional.ofNullable(filteredView);
+    }
+
+    /** Like {@link #view}, but with all nodes of the namespace. */
+    public Optional<ClusterView> unfilteredView() {
         return Optional.ofNullable(assembler.view());
     }
 
@@ -129,6 +143,9 @@ public final class WatchLoop {
             recordAge(GatewayState.ageOf(message)); // Do this first, so that age() is correct for the new view.
         }
         assembler.apply(message);
+        if (!awaitsMoreParts && !message.hasProgress()) {
+ filteredView = unfilteredView().map(filter).orElseThrow();
+}
         subscriptions.forEach(Subscription::deliverView);
         canResume = true;
         backoff.reset();
@@ -188,7 +205,7 @@ public final class WatchLoop {
         }
 
         synchronized void deliverView() {
-            ClusterView view = assembler.view();
+            ClusterView view = filteredView;
             if (view != null && !view.revision().equals(delivered)) {
                 delivered = view.revision();
                 deliver(it -> it.viewChanged(view));

@@ -1,5 +1,7 @@
 package io.rollcall.server.api.registry;
 
+import org.jspecify.annotations.Nullable;
+import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.server.base.error.Refusal;
@@ -57,7 +59,23 @@ final class NodeFields {
         if (!VERSION.matcher(version).matches()) {
             throw invalid("client_version: invalid character (expected: ASCII letters, digits or any of .+-_)");
         }
-        return new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version);
+        return new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version, null);
+    }
+
+    /** Returns the name of a registration's run, or null for the unnamed run (B10). */
+    static @Nullable String run(RegisterNodeRequest request) {
+        if (request.getRun().isEmpty()) {
+            return null;
+        }
+        RULES.checkRun(request.getRun());
+        if (request.getHasDisk()) {
+            throw invalid("run: not allowed with has_disk, because no further run could start without a reset;"
+                    + " omit either the run or the epoch file");
+        }
+        if (!request.getJoining() && request.getMemberOfEpoch() == 0) {
+            throw invalid("run: only a node that uses the ready step can name a run; call join instead of register");
+        }
+        return request.getRun();
     }
 
     private static String host(String ipAddress) {

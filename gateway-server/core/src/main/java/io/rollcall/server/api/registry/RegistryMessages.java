@@ -69,7 +69,7 @@ public record RegistryMessages(Leases leases, Clock clock) {
     /** Converts a namespace's bootstrap state. */
     public BootstrapState bootstrap(Bootstrap bootstrap) {
         BootstrapState.Builder state =
-                BootstrapState.newBuilder().setEpoch(bootstrap.epoch()).setConfirmed(bootstrap.confirmed());
+                BootstrapState.newBuilder().setEpoch(bootstrap.epoch()).setConfirmed(bootstrap.confirmed()).setRun(Objects.requireNonNullElse(bootstrap.run(), ""));
         idOf(bootstrap.bootstrapNode()).ifPresent(state::setBootstrapNodeId);
         return state.build();
     }
@@ -156,6 +156,7 @@ public record RegistryMessages(Leases leases, Clock clock) {
                 .setJoinTimestamp(seconds(node.joinedAt()))
                 .putAllMetadata(node.details().metadata())
                 .setClientVersion(Objects.requireNonNullElse(node.details().clientVersion(), ""))
+                .setRun(Objects.requireNonNullElse(node.details().run(), ""))
                 .setIncarnation(node.session().incarnation().number())
                 .setRevision(node.revision())
                 .setJoining(node.role().isJoining())

@@ -95,7 +95,7 @@ public record RegistryService(
                 request.getPort(),
                 request.getCapabilitiesList(),
                 request.getMetadataMap(),
-                request.getClientVersion());
+                request.getClientVersion()).inRun(NodeFields.run(request));
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(
                 request.getJoining(),

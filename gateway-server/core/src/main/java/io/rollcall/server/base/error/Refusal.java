@@ -65,6 +65,11 @@ public enum Refusal {
     EPOCH_UNKNOWN(Code.FAILED_PRECONDITION),
     /** A node reported ready before the bootstrap node did. Wait for that node, and then join. */
     BOOTSTRAP_PENDING(Code.FAILED_PRECONDITION),
+    /**
+     * Named runs need the policy when-empty, and cannot share a namespace with members that have disks or lack the ready
+     * step. Change the policy, or use a separate namespace.
+     */
+    RUN_CONFLICT(Code.FAILED_PRECONDITION),
     /** The namespace has reached quota-nodes. */
     TOO_MANY_NODES(Code.RESOURCE_EXHAUSTED),
     /** The namespace has reached quota-node-ids. Reuse an earlier ID. */

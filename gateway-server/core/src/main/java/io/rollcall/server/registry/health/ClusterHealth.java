@@ -129,7 +129,8 @@ public final class ClusterHealth {
         boolean isFromEarlierCluster = !node.isLive()
                 && hasBeenMember(node.id())
                 && node.epoch() != state.bootstrap().epoch();
-        if (!isFromEarlierCluster) {
+        boolean isOfAnotherRun = node.role().isJoining() && state.bootstrap().excludes(node);
+        if (!isFromEarlierCluster && !isOfAnotherRun) {
             (node.role().isLeaderEligible() ? awaitedEligible : awaited).add(found);
         }
     }
@@ -158,7 +159,7 @@ public final class ClusterHealth {
 
     private Health decide() {
         if (expected() == 0) {
-            return Health.EMPTY;
+            return waitingForAnotherRun().isEmpty() ? Health.EMPTY : Health.FORMING;
         } else if (faultTimes().findAny().isEmpty()) {
             return awaited.isEmpty() && !isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
         }
@@ -232,7 +233,10 @@ public final class ClusterHealth {
         return count(NodeState.READY);
     }
 
-    /** Returns how many nodes should be ready. That excludes the failed members of a cluster that has ended. */
+    /**
+     * Returns how many nodes should be ready. That excludes the failed members of a cluster that has ended, and the
+     * nodes of other runs.
+     */
     public int expected() {
         return ready() + awaited.size();
     }
@@ -282,6 +286,11 @@ public final class ClusterHealth {
     /** Returns the expected nodes that are not ready, ordered by ID. */
     Stream<NodeHealth> awaited() {
         return awaited.stream();
+    }
+
+    /** Returns the nodes that wait for the end of the current run, ordered by ID (B10). */
+    List<NodeHealth> waitingForAnotherRun() {
+        return notReady().filter(node -> node.reason() == NodeHealth.Reason.WAITING_FOR_ANOTHER_RUN).toList();
     }
 
     /** Returns the members that are not ready, without the nodes that join for the first time. */

@@ -173,9 +173,11 @@ public record ClusterIssues(
         boolean isCreatorSilent = state.joiningBootstrapNode()
                 .filter(node -> node.status() == NodeStatus.SUSPECTED)
                 .isPresent();
-        List<NodeHealth> waiting =
-                byReason.get(isCreatorSilent ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER);
-        if (waiting == null || state.bootstrap().hasDisks()) {
+        // Waiting for another run is normal. It needs an explanation only if that run has no member left.
+        List<NodeHealth> waiting = byReason.getOrDefault(
+                isCreatorSilent ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER,
+                state.isClusterGone() ? cluster.waitingForAnotherRun() : List.of());
+        if (waiting.isEmpty() || state.bootstrap().hasDisks()) {
             return Optional.empty();
         }
         return EpochWait.in(state, policy)

@@ -26,6 +26,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         NONE,
         CREATING_THE_CLUSTER,
         WAITING_FOR_THE_BOOTSTRAP,
+        WAITING_FOR_ANOTHER_RUN,
         STARTING,
         EARLIER_EPOCH,
         // The remaining reasons are faults.
@@ -112,10 +113,12 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
                 node.id().value(), state, reason, since, node.details().address(), message);
     }
 
-    /** Returns what a node that joins for the first time is waiting for (B3, B4, B5). */
+    /** Returns what a node that joins for the first time is waiting for (B3, B4, B5, B10). */
     private static Reason stepOf(Node node, NamespaceState namespace, boolean hasReadyMember) {
         Bootstrap bootstrap = namespace.bootstrap();
-        if (!node.role().isLeaderEligible()) {
+        if (node.role().isJoining() && bootstrap.excludes(node)) {
+            return Reason.WAITING_FOR_ANOTHER_RUN;
+        } else if (!node.role().isLeaderEligible()) {
             return Reason.STARTING;
         } else if (node.epoch() != bootstrap.epoch()) {
             return Reason.EARLIER_EPOCH;

@@ -78,6 +78,7 @@ public final class ChangeFields {
                 bootstrapNode == null ? null : bootstrapNode.node().value());
         put("confirmed", bootstrap.confirmed());
         put("has_disks", bootstrap.hasDisks() ? true : null);
+        put("run", bootstrap.run());
     }
 
     private void ended(SessionEnd end) {

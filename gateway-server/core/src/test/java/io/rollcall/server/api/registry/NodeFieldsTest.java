@@ -1,5 +1,6 @@
 package io.rollcall.server.api.registry;
 
+import io.rollcall.v1.RegisterNodeRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,6 +74,19 @@ class NodeFieldsTest {
                 ipAddress,
                 "ip_address: invalid address (expected: an IPv4 address of four numbers from 0 to 255, without"
                         + " leading zeros)");
+    }
+
+    @Test
+    void aRun_needsAPlainName_theReadyStep_andNoDisk() {
+        RegisterNodeRequest valid = RegisterNodeRequest.newBuilder().setJoining(true).setRun("lr=0.1,seed=3").build();
+        assertThat(NodeFields.run(valid)).isEqualTo("lr=0.1,seed=3");
+        assertThat(NodeFields.run(valid.toBuilder().clearRun().build())).isNull();
+        Map.of(
+                "129 characters", valid.toBuilder().setRun("s".repeat(129)),
+                "invalid character", valid.toBuilder().setRun("seed 3"),
+                "omit either the run or the epoch file", valid.toBuilder().setHasDisk(true),
+                "call join instead of register", valid.toBuilder().setJoining(false))
+            .forEach((message, request) -> assertThatThrownBy(() -> NodeFields.run(request.build())).hasMessageContaining(message));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.simulation;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.base.identity.NodeId;
@@ -23,9 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Simulates nodes that form a cluster while processes crash, disks and messages are lost, leases expire, the network
  * splits, addresses are reused, an operator resets the namespace, and the registry is lost. {@link SafetyChecker}
- * checks every step. After the faults have stopped, all nodes must serve in one cluster.
+ * checks every step. After the faults have stopped, all nodes must serve in one cluster. With several runs, each
+ * node moves on to its next run at its own pace, and that cluster must belong to the last run.
  *
- * <p>{@code -Drollcall.seeds} sets the number of runs, and {@code -Drollcall.seed} repeats one run.
+ * <p>{@code -Drollcall.seeds} sets the number of trials, and {@code -Drollcall.seed} repeats one trial.
  */
 class BootstrapSimulationTest {
     private static final int SEEDS =
@@ -35,18 +37,29 @@ class BootstrapSimulationTest {
     @ParameterizedTest
     @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false", "WHEN_EMPTY, true"})
     void b1_b3_b4_b7_exactlyOneClusterForms_despiteFaults(BootstrapPolicy policy, boolean hasDisks) {
-        Long seed = Long.getLong("rollcall.seed");
-        long formed = (seed == null ? LongStream.range(0, SEEDS) : LongStream.of(seed))
-                .filter(each -> new Run(each, policy, hasDisks).formsCluster())
-                .count();
-        assertThat(formed)
-                .as("runs that met no exception to the guarantees")
-                .isGreaterThanOrEqualTo(seed == null ? SEEDS / 2 : 0);
+        simulate(SEEDS, policy, hasDisks, 0);
     }
 
-    private static final class Run {
+    @Test
+    void b10_nodesOfDifferentRuns_neverShareACluster_andAllReachTheLastRun() {
+        simulate(SEEDS / 5, BootstrapPolicy.WHEN_EMPTY, false, 3); // These trials are longer.
+    }
+
+    /** @param lastRun the number of named runs that follow the unnamed one */
+    private static void simulate(int seeds, BootstrapPolicy policy, boolean hasDisks, int lastRun) {
+        Long seed = Long.getLong("rollcall.seed");
+        long formed = (seed == null ? LongStream.range(0, seeds) : LongStream.of(seed))
+                .filter(each -> new Trial(each, policy, hasDisks, lastRun).formsCluster())
+                .count();
+        assertThat(formed)
+                .as("trials that met no exception to the guarantees")
+                .isGreaterThanOrEqualTo(seed == null ? seeds / 2 : 0);
+    }
+
+    private static final class Trial {
         private final long seed;
         private final boolean hasDisks;
+        private final int lastRun;
         private final boolean needsReset;
         private final Random random;
         private final SimulatedGateway gateway;
@@ -54,8 +67,9 @@ class BootstrapSimulationTest {
         private final List<SimulatedMember> members = new ArrayList<>();
         private final List<SimulatedMember> stopped = new ArrayList<>();
 
-        Run(long seed, BootstrapPolicy policy, boolean hasDisks) {
+        Trial(long seed, BootstrapPolicy policy, boolean hasDisks, int lastRun) {
             this.seed = seed;
+ this.lastRun = lastRun;
             this.hasDisks = hasDisks;
             this.random = new Random(new Random(seed).nextLong()); // Consecutive seeds start with similar numbers.
             this.gateway = new SimulatedGateway(policy, random);
@@ -68,7 +82,7 @@ class BootstrapSimulationTest {
             }
         }
 
-        /** Returns false if the run ends early with one of the exceptions that {@link SafetyChecker} lists. */
+        /** Returns false if the trial ends early with one of the exceptions that {@link SafetyChecker} lists. */
         boolean formsCluster() {
             int faultySteps = 50 + random.nextInt(600);
             int stepsPerFault = 8 << random.nextInt(4);
@@ -121,9 +135,23 @@ class BootstrapSimulationTest {
                 restart(member, gateway.isReliable || !member.storage.hasBeenReady);
             } else if (member.session.isEvicted) {
                 restart(member, false);
+            } else if (runOf(member) < lastRun && (member.storage.hasBeenReady || !member.isEligible) && random.nextInt(6) == 0) {
+                startNextRun(member); // A node that is not leader-eligible cannot repeat a run that it has missed.
             } else {
                 member.step(members, checker);
             }
+        }
+
+        /** The node moves on whether or not its deregistration arrives. */
+        private void startNextRun(SimulatedMember member) {
+            RemoveNode removal = new RemoveNode(member.id, member.session.incarnation, RemoveNode.Kind.STOP, "", Instant.EPOCH);
+            gateway.call(() -> gateway.commit(removal), reply -> {}, refusal -> {});
+            restart(member, true);
+            members.get(member.id.value()).session.run = Integer.toString(runOf(member) + 1);
+        }
+
+        private static int runOf(SimulatedMember member) {
+            return member.session.run == null ? 0 : Integer.parseInt(member.session.run);
         }
 
         private void injectFault(SimulatedMember member) {
@@ -142,7 +170,8 @@ class BootstrapSimulationTest {
                 gateway.commit(new RemoveNode(member.id, 0, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
             } else if (kind < 34) {
                 reset();
-            } else if (kind < 40) {
+            } else if (kind < (lastRun == 0 ? 40 : 37)) {
+                // Several runs have more epochs, so a loss of the registry ends more of their trials with an exception.
                 gateway.loseRegistry();
                 checker.onRegistryLost();
             } else if (kind < 46) {
@@ -160,6 +189,10 @@ class BootstrapSimulationTest {
             member.session.isCutOff = false;
             member.session.isIsolated = false;
             expireIf(member, node -> !node.session().incarnation().matches(member.session.incarnation));
+            // The last run would otherwise never end, and keep late nodes from repeating their runs.
+            if (runOf(member) < lastRun && Integer.toString(lastRun).equals(gateway.state.bootstrap().run())) {
+                startNextRun(member);
+            }
             if (needsReset
                     && gateway.state.bootstrap().confirmed()
                     && members.stream().noneMatch(each -> each.isEligible && holdsConfirmedCluster(each))) {
@@ -174,6 +207,7 @@ class BootstrapSimulationTest {
             members.set(
                     member.id.value(),
                     new SimulatedMember(member.id, member.isEligible, hasDisks, port, storage, gateway, random));
+ members.get(member.id.value()).session.run = member.session.run;
         }
 
         private void expireIf(SimulatedMember member, Predicate<Node> condition) {
@@ -218,7 +252,7 @@ class BootstrapSimulationTest {
         }
 
         private boolean isListedAndServing(SimulatedMember member) {
-            return member.storage.hasBeenReady
+            return member.storage.hasBeenReady && runOf(member) == lastRun
                     && holdsConfirmedCluster(member)
                     && gateway.state
                             .live(member.id)

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.simulation;
 
+import java.util.Objects;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.simulation.SimulatedMember.Cluster;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks B1, B3, B4 and B7 from the nodes' point of view. The guarantees have three exceptions, each of which requires
+ * Checks B1, B3, B4, B7 and B10 from the nodes' point of view. The guarantees have three exceptions, each of which requires
  * that the registry is lost after a cluster was confirmed:
  *
  * <ol>
@@ -71,6 +72,7 @@ final class SafetyChecker {
         Bootstrap after = gateway.state.bootstrap();
         boolean isAdopted = after.confirmed() && after.bootstrapNode() == null;
         require(!isAdopted || confirmed.containsKey(after.epoch()), "B7: a registry adopts only a confirmed cluster");
+        require(gateway.state.activeMembers().allMatch(node -> Objects.equals(node.details().run(), after.run())), "B10: all ready members belong to the epoch's run");
         if (awaitsAdoption) {
             isExempt |= after.epoch() > confirmed.lastKey()
                     || (after.confirmed() && (!isAdopted || after.epoch() < confirmed.lastKey()));
@@ -88,6 +90,7 @@ final class SafetyChecker {
                         served.computeIfAbsent(storage.epoch, epoch -> storage.cluster)
                                 .equals(storage.cluster),
                         "B1: at most one cluster serves per epoch");
+                require(Objects.equals(storage.cluster.run(), member.session.run), "B10: a node serves only in a cluster of its own run");
                 boolean holdsLease = gateway.state
                         .live(member.id)
                         .filter(node -> node.session().incarnation().matches(member.session.incarnation))

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.simulation;
 
+import java.util.Objects;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
@@ -33,7 +34,7 @@ final class SimulatedMember {
     }
 
     /** A cluster that a bootstrap node has created. A node that joins gets the cluster of its peer. */
-    record Cluster(long id) {}
+    record Cluster(long id, @Nullable String run) {}
 
     final NodeId id;
     final boolean isEligible;
@@ -85,7 +86,7 @@ final class SimulatedMember {
         } else if (storage.cluster != null) {
             reportReady(storage.cluster, checker);
         } else if (storage.isBootstrap) {
-            storage.cluster = new Cluster(random.nextLong());
+            storage.cluster = new Cluster(random.nextLong(), session.run);
         } else if (peers.isEmpty() || random.nextInt(3) == 0) {
             awaitStart();
         } else {
@@ -157,6 +158,7 @@ final class SimulatedMember {
             peers = view.liveNodes()
                     .filter(node -> node.role() == NodeRole.MEMBER
                             && node.epoch() == view.bootstrap().epoch())
+                    .filter(node -> Objects.equals(node.details().run(), session.run))
                     .map(node -> node.id())
                     .toList();
             storage.epoch = peers.isEmpty() ? storage.epoch : view.bootstrap().epoch();

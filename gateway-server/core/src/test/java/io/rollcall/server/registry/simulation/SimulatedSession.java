@@ -30,6 +30,8 @@ final class SimulatedSession {
     boolean isEvicted;
     boolean hasEpochEnded;
     final int port;
+    /** The name of the run, which is set before the first step, or null for the unnamed run. */
+    @Nullable String run;
 
     /** Whether the process cannot reach the gateway. */
     boolean isCutOff;
@@ -84,7 +86,7 @@ final class SimulatedSession {
         NodeRole role = NodeRole.of(isJoining, isEligible);
         RegisterNode request = new RegisterNode(
                 id,
-                new NodeDetails("10.0.0.1", port, List.of(), Map.of()),
+                new NodeDetails("10.0.0.1", port, List.of(), Map.of()).inRun(run),
                 session,
                 memberOfEpoch,
                 Registrations.UNBOUNDED,

@@ -70,7 +70,7 @@ final class FeedNamespaceFixture {
 
     FeedNamespaceFixture raiseEpoch() {
         return add(new Change.BootstrapChanged(
-                state.revision() + 1, new Bootstrap(state.bootstrap().epoch() + 1, null, false, false)));
+                state.revision() + 1, new Bootstrap(state.bootstrap().epoch() + 1, null, false, false, null)));
     }
 
     /** Simulates a bug by advancing the revision without publishing the change. */

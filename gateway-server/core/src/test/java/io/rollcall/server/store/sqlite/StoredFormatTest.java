@@ -40,7 +40,7 @@ class StoredFormatTest {
     private static final Session SESSION = new Session(NodeId.of(7), new Incarnation(-71, false));
     private static final Node NODE = new Node(
             SESSION,
-            new NodeDetails("10.0.0.7", 5000, List.of("raft"), Map.of("zone", "\"ä\u0000"), "0.1.0"),
+            new NodeDetails("10.0.0.7", 5000, List.of("raft"), Map.of("zone", "\"ä\u0000"), "0.1.0", null),
             NodeStatus.SUSPECTED,
             AT,
             2,
@@ -83,7 +83,7 @@ class StoredFormatTest {
     void aNamespace_roundTrips() throws IOException {
         assertRoundTrip(
                 Row.NAMESPACE,
-                new NamespaceBody(9, 3, 1, new Bootstrap(2, SESSION, true, false), LEADER, 2),
+                new NamespaceBody(9, 3, 1, new Bootstrap(2, SESSION, true, false, null), LEADER, 2),
                 "{\"revision\":9,\"nodes\":3,\"ended\":1,\"bootstrap\":{\"epoch\":2,\"bootstrapNode\":" + SESSION_TEXT
                         + ",\"confirmed\":true,\"hasDisks\":false},\"leader\":" + LEADER_TEXT + ",\"branches\":2}");
     }
@@ -92,7 +92,7 @@ class StoredFormatTest {
     void anEmptyNamespace_roundTrips() throws IOException {
         assertRoundTrip(
                 Row.NAMESPACE,
-                new NamespaceBody(0, 0, 0, new Bootstrap(1, null, false, false), LeaderRegister.empty(AT), 0),
+                new NamespaceBody(0, 0, 0, new Bootstrap(1, null, false, false, null), LeaderRegister.empty(AT), 0),
                 "{\"revision\":0,\"nodes\":0,\"ended\":0,\"bootstrap\":{\"epoch\":1,\"confirmed\":false,\"hasDisks\":false},"
                         + "\"leader\":{\"term\":0,\"since\":\"2026-11-01T12:00:00.000000001Z\"},\"branches\":0}");
     }
@@ -138,7 +138,7 @@ class StoredFormatTest {
         assertEntryRoundTrip(new Change.NodeRemoved(9, NodeId.of(7), Optional.empty()), "{\"epoch\":2,\"removed\":7}");
         assertEntryRoundTrip(new Change.LeaderChanged(9, LEADER), "{\"epoch\":2,\"leader\":" + LEADER_TEXT + "}");
         assertEntryRoundTrip(
-                new Change.BootstrapChanged(9, new Bootstrap(2, null, false, false)),
+                new Change.BootstrapChanged(9, new Bootstrap(2, null, false, false, null)),
                 "{\"epoch\":2,\"bootstrap\":{\"epoch\":2,\"confirmed\":false,\"hasDisks\":false}}");
     }
 

@@ -86,7 +86,7 @@ public final class ScriptedNamespace {
     }
 
     public ScriptedNamespace raiseEpoch() {
-        Bootstrap raised = new Bootstrap(state.bootstrap().epoch() + 1, null, false, false);
+        Bootstrap raised = new Bootstrap(state.bootstrap().epoch() + 1, null, false, false, null);
         return add(new Change.BootstrapChanged(next(), raised));
     }
 
@@ -96,7 +96,7 @@ public final class ScriptedNamespace {
                 List.of(new Branches.Branch(state.branches().current(), next()));
         state = NamespaceState.of(
                 next(),
-                new Bootstrap(1, null, false, false),
+                new Bootstrap(1, null, false, false, null),
                 LeaderRegister.empty(NOW),
                 NodeMap.empty(),
                 EndedSessions.none(),
@@ -136,7 +136,7 @@ public final class ScriptedNamespace {
         add(new Change.BootstrapChanged(
                 next(),
                 new Bootstrap(
-                        state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean(), false)));
+                        state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean(), false, null)));
     }
 
     private static Session session(Random random) {
