@@ -33,9 +33,9 @@ class DocumentationTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern METHOD_LABEL = Pattern.compile("`\\w+\\.([a-z]\\w+)`");
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
-    private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPSH]\\d)[),]");
-    private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d)\\*\\*");
-    private static final Pattern TESTED_GUARANTEES = Pattern.compile("void ((?:[a-z]\\d_)+)");
+    private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPSH]\\d{1,2})[),]");
+    private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d+)\\*\\*");
+    private static final Pattern TESTED_GUARANTEES = Pattern.compile("void ((?:[a-z]\\d+_)+)");
     private static final Pattern TAG_OF_ANOTHER_TIER = Pattern.compile("@Tag\\(\"(?!etcd)");
     private static final Pattern CLASS_OF_ANOTHER_TIER =
             Pattern.compile("(?m)^" + TAG_OF_ANOTHER_TIER.pattern() + "|extends ChromiumIT");
