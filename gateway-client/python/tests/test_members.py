@@ -489,6 +489,43 @@ class MemberTest(GatewayCase):
         member.set_ready(True)
         eventually(lambda: member.view.leader_id == 1, "the leader is recorded again")
 
+    def await_message(self, client, expected):
+        def messages():
+            cluster = client._calls.call(GET_STATS, pb.GetStatsRequest(with_cluster=True)).cluster
+            return [issue.message for issue in cluster.issues]
+
+        eventually(lambda: messages() == [expected], f"the message {expected!r}")
+
+    def test_unready_reason_survives_updates_until_the_next_call(self):
+        member, operator = self.ready(1), self.operator(self.gateway)
+
+        def await_listed(*expected):
+            member.wait_for_view(lambda v: (v.nodes[1].unready, v.nodes[1].metadata) == expected, timeout=TIMEOUT)
+
+        self.assertRaisesRegex(TypeError, "reason", member.set_ready, False, reason=OSError())
+        for reason, shown in (("a\nb\ud800" + "x" * 2000, "a?b?" + "x" * 196 + "…"), ("", ""), ("alone", "alone")):
+            member.set_ready(False, reason=reason)
+            self.await_message(operator, shown)
+        member.update(metadata={"zone": "a"})
+        await_listed(True, {"zone": "a", "rollcall.unready-reason": "alone"})
+        member.set_ready(True, reason="alone")
+        await_listed(False, {"zone": "a"})
+        full = {str(key): "" for key in range(64)}
+        member.update(metadata=full)
+        with self.assertLogs("rollcall", "WARNING"):
+            member.set_ready(False, reason="no room")
+        await_listed(True, full)
+
+    def test_unready_reason_of_an_asyncio_member_is_shown(self):
+        async def run():
+            async with aio.GatewayClient(self.gateway.target, self.node(1), timeout=TIMEOUT) as client:
+                member = await client.join("10.0.0.1", 5000)
+                await member.report_ready(await member.wait_for_start())
+                member.set_ready(False, reason="alone")
+                self.await_message(self.operator(self.gateway), "alone")
+
+        asyncio.run(run())
+
     def test_l5_two_leaders_without_terms_are_a_conflict(self):
         members = [self.ready(1), self.ready(2)]
         for member in members:

@@ -13,6 +13,7 @@ from . import _arguments
 _MAX_ENTRIES = 64
 _MAX_NAME_LENGTH = 128
 _MAX_VALUE_LENGTH = 1024
+_MAX_MESSAGE_LENGTH = 200
 _MAX_METADATA_BYTES = 16 << 10
 # Unassigned code points are left to the gateway, whose version of Unicode may be newer.
 _UNPRINTABLE_CATEGORIES = {"Cc", "Cf", "Co", "Zl", "Zp"}
@@ -77,6 +78,13 @@ class NodeDescription:
             _arguments.instance("leader_eligible", leader_eligible, bool),  # The string "false" would count as true.
             None if run is None else _arguments.text("run", run),
         )
+
+
+def printable_message(text: str) -> str:
+    """Truncates a node's message as the gateway does, and replaces the characters that the gateway would refuse."""
+    refused = _UNPRINTABLE_CATEGORIES | {"Cs", "Cn"}
+    line = "".join("?" if unicodedata.category(c) in refused else c for c in text[:_MAX_MESSAGE_LENGTH])
+    return line + "…" if len(text) > _MAX_MESSAGE_LENGTH else line
 
 
 def _check_size(name: str, size: int, maximum: int, unit: str) -> None:

@@ -1,13 +1,18 @@
 """Tracks which details a node must publish, and which details the gateway has."""
 
 import contextlib
+import dataclasses
+import logging
 import threading
 from collections import deque
 from typing import Iterator, Mapping, Optional, Sequence, Tuple
 
-from ._description import NodeDescription
+from ._description import NodeDescription, printable_message
 from ._errors import GatewayError
 from ._model import Revision
+
+_log = logging.getLogger("rollcall")
+_UNREADY_REASON_KEY = "rollcall.unready-reason"
 
 
 class Details:
@@ -49,14 +54,25 @@ class Details:
         metadata: Optional[Mapping[str, str]],
     ) -> None:
         with self._lock:
-            self.latest = NodeDescription.of(
+            changed = NodeDescription.of(
                 self.latest.address if address is None else address,
                 self.latest.capabilities if capabilities is None else capabilities,
                 self.latest.metadata if metadata is None else metadata,
                 self.latest.leader_eligible,
                 self.latest.run,
             )
-            self._has_changed |= self.latest != self._accepted
+            self._replace(changed, self.latest.metadata.get(_UNREADY_REASON_KEY, ""))
+
+    def set_unready_reason(self, reason: str) -> bool:
+        """Replaces the reason, which later changes of the metadata keep. Returns whether the details have changed."""
+        with self._lock:
+            previous = self.latest
+            self._replace(previous, printable_message(reason))
+            return self.latest != previous
+
+    def _replace(self, description: NodeDescription, reason: str) -> None:
+        self.latest = _with_reason(description, reason)
+        self._has_changed |= self.latest != self._accepted
 
     @contextlib.contextmanager
     def sending(self) -> Iterator[NodeDescription]:
@@ -79,6 +95,16 @@ class Details:
     def has_alternative_after(self, error: GatewayError) -> bool:
         """Returns whether the error applies only to details that the next attempt will not send."""
         return refuses_details(error) and self.latest != self._attempted
+
+
+def _with_reason(description: NodeDescription, reason: str) -> NodeDescription:
+    metadata = {key: value for key, value in description.metadata.items() if key != _UNREADY_REASON_KEY}
+    if reason:
+        try:
+            return dataclasses.replace(description, metadata={**metadata, _UNREADY_REASON_KEY: reason})
+        except ValueError as e:
+            _log.warning("The metadata has no room for the reason why the node is unready: %s", e)
+    return dataclasses.replace(description, metadata=metadata)
 
 
 def refuses_details(error: GatewayError) -> bool:

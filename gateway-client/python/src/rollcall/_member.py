@@ -205,16 +205,22 @@ class ClusterMember:
         """
         self._wakeups.run(self._report_ready(start, timeout))
 
-    def set_ready(self, is_ready: bool) -> None:
+    def set_ready(self, is_ready: bool, *, reason: str = "") -> None:
         """Takes back this node's ready report, or renews it (B9). Never blocks; the value is sent in the background.
 
         An unready node remains a member of its epoch, and its epoch file does not change. It cannot be the leader, and
         is not offered to joining nodes, xDS clients or Prometheus. Raises ValueError if the node has never been ready.
+
+        ``rollcall status`` and the console show the ``reason`` until the next call. It is truncated after 200
+        characters, control characters are replaced, and it is ignored if ``is_ready`` is true. The reason is sent like
+        an :meth:`update` of the metadata, so every node of the namespace can read it, and each new text is a write. If
+        the metadata has no room for the reason, the node still becomes unready.
         """
         self._connections.require_own_process()
         if not self._has_been_ready:
             raise ValueError(f"node {self.node_id} has never been ready; call report_ready first")
-        self._reports.set_unready(not _arguments.instance("is_ready", is_ready, bool))
+        is_unready = not _arguments.instance("is_ready", is_ready, bool)
+        self._reports.set_unready(is_unready, _arguments.instance("reason", reason, str))
 
     def report_leader(self, leader_id: int, *, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.

@@ -80,8 +80,9 @@ class MemberReports:
                 self.send_soon()
             return report
 
-    def set_unready(self, is_unready: bool) -> None:
+    def set_unready(self, is_unready: bool, reason: str) -> None:
         with self._lock:
+            self._loop.set_unready_reason(reason if is_unready else "")
             if is_unready != self._loop.is_unready:
                 self._loop.is_unready = is_unready
                 self._repeat_ready()

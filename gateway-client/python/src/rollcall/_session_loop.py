@@ -193,6 +193,12 @@ class SessionLoop:
         self._updater.start()
         self._updater.wake()
 
+    def set_unready_reason(self, reason: str) -> None:
+        """Publishes in the background why the member is unready. An empty reason removes the previous one."""
+        if self._details.set_unready_reason(reason):
+            self._updater.start()
+            self._updater.wake()
+
     def _send_update(self) -> Optional[float]:
         """The updater's task. During an outage, it sends nothing until a heartbeat has succeeded."""
         with self._register_lock:

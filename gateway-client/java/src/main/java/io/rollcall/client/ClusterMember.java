@@ -334,10 +334,23 @@ public final class ClusterMember implements AutoCloseable {
      * @throws IllegalStateException if the node has never been ready
      */
     public void setReady(boolean isReady) {
+        setReady(isReady, "");
+    }
+
+    /**
+     * Like {@link #setReady(boolean)}, with a reason that {@code rollcall status} and the console show until the next
+     * call. The reason is sent like an {@link #update} of the metadata, so every node of the namespace can read it, and
+     * each new text is a write. If the metadata has no room for the reason, the node still becomes unready.
+     *
+     * @param reason why the node cannot serve, or empty. It is truncated after 200 characters, and control characters
+     *     are replaced. It is ignored if {@code isReady} is true.
+     */
+    public void setReady(boolean isReady, String reason) {
+        Objects.requireNonNull(reason, "reason");
         if (!hasBeenReady) {
             throw new IllegalStateException("node " + nodeId + " has never been ready; call reportReady first");
         }
-        reports.setUnready(!isReady);
+        reports.setUnready(!isReady, reason);
     }
 
     /**

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -26,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -304,6 +307,37 @@ class ClusterMemberTest {
         member.setReady(true);
 
         until(() -> reader.leader().leader().isPresent());
+    }
+
+    @Test
+    void anUnreadyReason_survivesUpdatesAndALostRegistry_untilTheNextCall() throws Exception {
+        gateway.heartbeatInterval(FAST);
+        ClusterMember member = inMemory(1);
+        becomeReady(member);
+        NodeDescription node = NodeDescription.of("10.0.0.1", 5000);
+        String key = "rollcall.unready-reason";
+
+        member.setReady(false, "a\nb\ud800" + "x".repeat(2_000));
+        awaitListed(true, Map.of(key, "a?b?" + "x".repeat(196) + "…"));
+        member.setReady(false);
+        awaitListed(true, Map.of());
+        member.setReady(false, "no peers");
+        member.update(node.metadata(Map.of("zone", "a")));
+        awaitListed(true, Map.of(key, "no peers", "zone", "a"));
+        gateway.loseState();
+        awaitListed(true, Map.of(key, "no peers", "zone", "a"));
+        member.setReady(true, "no peers");
+        awaitListed(false, Map.of("zone", "a"));
+
+        Map<String, String> full = IntStream.range(0, 64).boxed().collect(Collectors.toMap(i -> "k" + i, i -> ""));
+        member.update(node.metadata(full));
+        member.setReady(false, "no room");
+        awaitListed(true, full);
+    }
+
+    private void awaitListed(boolean isUnready, Map<String, String> metadata) {
+        until(() -> clients.get(0).nodes().nodes().stream()
+                .anyMatch(node -> node.unready() == isUnready && node.metadata().equals(metadata)));
     }
 
     @Test

@@ -39,6 +39,9 @@ public record SupervisorStatus(
     /** The file name of the supervised command, such as {@code etcd}. Programs without a volume publish it too. */
     public static final String PROGRAM_KEY = PREFIX + "program";
 
+    /** The reason for which a member that uses a client library is unready. It is read in place of {@code check}. */
+    public static final String UNREADY_REASON_KEY = PREFIX + "unready-reason";
+
     public static SupervisorStatus of(Map<String, String> metadata) {
         return new SupervisorStatus(
                 metadata.getOrDefault(PREFIX + "cluster", ""),
@@ -48,7 +51,7 @@ public record SupervisorStatus(
                 metadata.getOrDefault(ROLE_KEY, ""),
                 metadata.getOrDefault(PREFIX + "offer", ""),
                 metadata.getOrDefault(PREFIX + "waiting-for", ""),
-                metadata.getOrDefault(PREFIX + "check", ""));
+                metadata.getOrDefault(PREFIX + "check", metadata.getOrDefault(UNREADY_REASON_KEY, "")));
     }
 
     /** Returns the node's own, bounded explanation of why it is not ready, or an empty string. */

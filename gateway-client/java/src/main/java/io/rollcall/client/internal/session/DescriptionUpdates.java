@@ -1,5 +1,7 @@
 package io.rollcall.client.internal.session;
 
+import static io.rollcall.process.SupervisorStatus.UNREADY_REASON_KEY;
+
 import io.grpc.Status;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
@@ -7,14 +9,21 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.client.Revision;
 import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.text.Printable;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tracks the description that a node must be listed with, and when to send it. Thread-safe. */
 final class DescriptionUpdates {
+    private static final Logger log = LoggerFactory.getLogger(DescriptionUpdates.class);
+
     /** The time between updates that have reached a limit. It leaves half of a node's default write rate to reports. */
     private static final Duration THROTTLED_INTERVAL = Duration.ofSeconds(2);
 
@@ -48,8 +57,30 @@ final class DescriptionUpdates {
         return accepted;
     }
 
-    /** Returns whether an update has become pending. */
+    /** Replaces everything except the reason for being unready. Returns whether an update has become pending. */
     synchronized boolean set(NodeDescription description) {
+        return replace(withReason(description, latest.metadata().getOrDefault(UNREADY_REASON_KEY, "")));
+    }
+
+    /** Replaces the reason for being unready, which may be empty. Returns whether an update has become pending. */
+    synchronized boolean setUnreadyReason(String reason) {
+        return replace(withReason(latest, Printable.line(reason, Printable.MAX_MESSAGE_LENGTH)));
+    }
+
+    private static NodeDescription withReason(NodeDescription description, String reason) {
+        Map<String, String> metadata = new HashMap<>(description.metadata());
+        if (!reason.isEmpty()) {
+            metadata.put(UNREADY_REASON_KEY, reason);
+            try {
+                return description.metadata(metadata);
+            } catch (IllegalArgumentException e) {
+                log.warn("The metadata has no room for the reason why the node is unready: {}", e.getMessage());
+            }
+        }
+        return metadata.remove(UNREADY_REASON_KEY) == null ? description : description.metadata(metadata);
+    }
+
+    private boolean replace(NodeDescription description) {
         if (!isPending && nanoTime.getAsLong() - notBefore > 0) {
             isThrottled = false;
         }

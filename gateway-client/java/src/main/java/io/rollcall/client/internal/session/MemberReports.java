@@ -95,6 +95,11 @@ public final class MemberReports {
         return ready.result();
     }
 
+    public synchronized void setUnready(boolean isUnready, String reason) {
+        loop.setUnreadyReason(isUnready ? reason : "");
+        setUnready(isUnready);
+    }
+
     public synchronized void setUnready(boolean isUnready) {
         if (isUnready != loop.isUnready()) {
             loop.setUnready(isUnready);

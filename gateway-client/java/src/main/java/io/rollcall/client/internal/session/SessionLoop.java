@@ -308,6 +308,13 @@ public final class SessionLoop {
         }
     }
 
+    /** Publishes in the background why the member is unready. An empty reason removes the previous one. */
+    void setUnreadyReason(String reason) {
+        if (updates.setUnreadyReason(reason) && outage().isEmpty()) {
+            sendHeartbeatSoon();
+        }
+    }
+
     /** Sends the description again if a restore or a delayed request has undone it. */
     public void onView(ClusterView view) {
         onRevision(view.revision());
