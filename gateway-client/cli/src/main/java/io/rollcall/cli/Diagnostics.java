@@ -240,6 +240,14 @@ final class Diagnostics implements AutoCloseable {
         }
     }
 
+    List<Finding> peers() {
+        try {
+            return new PeerCheck().run(client.nodes().nodes(), client.nodeId());
+        } catch (GatewayException e) {
+            return List.of(failedCall("peers", e));
+        }
+    }
+
     /** A gateway that is behind refuses every call, so that refusal is reported as a failure of the state check. */
     private static Finding failedCall(String step, GatewayException failure) {
         return failure.reason().equals(Optional.of("GATEWAY_BEHIND"))

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
         description = {
             "Diagnoses why a node cannot connect.",
             "Checks the credential files, enrollment, expiry dates, DNS, connectivity, TLS, clock skew, stale state and"
-                    + " permissions. Exits with 6 if a check fails, but not for a warning."
+                    + " permissions. Then connects to up to " + PeerCheck.MAX_PEERS + " other nodes, and warns about"
+                    + " those that it cannot reach. Exits with 6 if a check fails, but not for a warning."
         },
         footer = "  rollcall doctor --target HOST:8090 --credentials alpha/node-1")
 final class DoctorCommand extends GatewayCommand {
@@ -29,6 +30,8 @@ final class DoctorCommand extends GatewayCommand {
                     "Also tests registration by registering the node and then removing it. If the node is running,"
                             + " the check fails and the node is not registered.")
     private boolean shouldRegister;
+
+    private boolean hasCheckedPeers;
 
     @Override
     public Integer call() {
@@ -66,8 +69,15 @@ final class DoctorCommand extends GatewayCommand {
                     return false; // Each step depends on the steps before it.
                 }
             }
-            return true;
+            return hasCheckedPeers || checkPeers(target, diagnostics); // All gateways list the same nodes.
         }
+    }
+
+    private boolean checkPeers(String target, Diagnostics diagnostics) {
+        List<Finding> findings = diagnostics.peers();
+        findings.forEach(finding -> print(target, finding));
+        hasCheckedPeers = findings.stream().allMatch(Finding::isOk);
+        return hasCheckedPeers;
     }
 
     private boolean print(String target, Finding finding) {

@@ -32,6 +32,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -305,10 +306,11 @@ class CommandLineIT {
                 .contains("reader/monitor is not a node");
 
         try (GatewayClient client = client(node("zero", 0))) {
-            new DiscoveryNode(client).joinCluster(NODE);
+            new DiscoveryNode(client).joinCluster(NodeDescription.of("127.0.0.1", 1));
             assertThat(runForOutput(EXIT_OK, node("zero", 0), "cluster", "report-leader", "0", "--term", "1"))
                     .isEqualTo("accepted; current leader: node 0, term 1");
-            assertThat(runForOutput(EXIT_OK, reader, "doctor")).contains("node 0 is the leader");
+            assertThat(runForOutput(EXIT_OK, reader, "doctor"))
+                    .contains("node 0 is the leader", "WARN  peers: cannot reach node 0 at 127.0.0.1:1");
             assertThat(runForOutput(EXIT_REFUSED, reader, "node", "evict", "--yes", "0"))
                     .contains("PERMISSION_DENIED");
 
@@ -430,15 +432,17 @@ class CommandLineIT {
         assertThat(runForOutput(EXIT_OK, node("gamma", 1), "doctor", "--register"))
                 .contains("as a test, node 1 was registered");
         assertThat(runForOutput(EXIT_OK, node("gamma", 1), "status", "--json")).contains("\"bootstrap\":\"open\"");
-        try (GatewayClient client = client(node("gamma", 2))) {
-            new DiscoveryNode(client).joinCluster(NODE);
+        try (GatewayClient client = client(node("gamma", 2));
+                ServerSocket server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+            new DiscoveryNode(client).joinCluster(NodeDescription.of("127.0.0.1", server.getLocalPort()));
             assertThat(runForOutput(EXIT_OK, node("gamma", 2), "cluster", "report-leader", "2", "--term", "1"))
                     .startsWith("accepted");
             assertThat(runForOutput(EXIT_REFUSED, operator("gamma"), "cluster", "reset", "--yes", "--reason", "a test"))
                     .endsWith("1 node is still running. Stop it, or pass --force.");
             List<String> steps = run(EXIT_OK, node("gamma", 1), "doctor", "--register");
-            assertThat(steps).hasSize(9).allSatisfy(step -> assertThat(step).startsWith("ok    "));
-            assertThat(steps).last().asString().contains("node 1 was registered in epoch");
+            assertThat(steps).hasSize(10).allSatisfy(step -> assertThat(step).startsWith("ok    "));
+            assertThat(steps.get(8)).contains("node 1 was registered in epoch");
+            assertThat(steps.get(9)).endsWith("peers: reached 1 of 1 node over TCP");
             assertThat(run(EXIT_OK, node("gamma", 2), "node", "list"))
                     .as("the node table contains only its header and the bootstrap node")
                     .hasSize(2);

@@ -145,7 +145,8 @@ public record ClusterIssues(
                 "start no empty node until you know that this was intended, because it would create an empty cluster; the members keep their data";
             case EARLIER_EPOCH ->
                 "the node must register again in the current epoch; if it belongs to the old cluster, keep its data, and stop it";
-            default -> READ_LOG + "; if it names no cause, check that the members can reach each other";
+            default ->
+                READ_LOG + "; if it names no cause, check with 'rollcall doctor' that the members can reach each other";
         };
     }
 
