@@ -16,15 +16,18 @@ import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.health.DuplicateAddresses;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.text.Printable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The model of a node's page.
@@ -117,10 +120,21 @@ public record NodeModel(
         return report.flatMap(details -> details.node().likelyCause()).map(LikelyCause::label);
     }
 
-    /** Returns the issues that explain why this node is not ready: its own, or else those that it results from. */
+    /** Returns the issues that concern this node. A shared address matters even if the node is ready. */
     public List<Issue> issues() {
+        Predicate<Issue> isAboutAddress = issue -> issue.cause().equals(DuplicateAddresses.CAUSE);
+        List<Issue> issues = new ArrayList<>(
+                explain(cluster.issues().stream().filter(isAboutAddress.negate()).toList()));
+        cluster.issues().stream()
+                .filter(isAboutAddress.and(issue -> issue.nodes().contains(id)))
+                .forEach(issues::add);
+        return issues;
+    }
+
+    /** Returns the issues that explain why this node is not ready: its own, or else those that it results from. */
+    private List<Issue> explain(List<Issue> candidates) {
         Optional<NodeHealth> health = row.flatMap(NodeRow::notReady);
-        List<Issue> all = health.isEmpty() ? List.of() : cluster.issues();
+        List<Issue> all = health.isEmpty() ? List.of() : candidates;
         List<Issue> own = all.stream()
                 .filter(issue -> issue.nodes().contains(id)
                         || issue.cause().equals(health.orElseThrow().reason().code()))

@@ -1026,8 +1026,8 @@ components:
         cause:
           type: string
           description: >-
-            The reason of the affected nodes, an alarm's type, leader_conflict, no_leader, refused, loopback_address or
-            store_unwritable.
+            The reason of the affected nodes, an alarm's type, leader_conflict, no_leader, refused, loopback_address,
+            duplicate_address or store_unwritable.
         summary: {type: string}
         since: {type: string, format: date-time}
         consequence: {type: string}

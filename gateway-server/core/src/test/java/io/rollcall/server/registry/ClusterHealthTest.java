@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
+import io.rollcall.net.HostPort;
 import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -225,6 +226,38 @@ class ClusterHealthTest {
         assertThat(play("join 3, crash 3, crash 2").state().endedSessions().departureBytes())
                 .isEqualTo(2 * one);
         assertThat(play("remove 2 3").state().endedSessions().departureBytes()).isZero();
+    }
+
+    @ParameterizedTest(name = "{0}, {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            a:1 a:2 b:1         | wait 1    |
+            a:1 b:1 a:1         | wait 1    | nodes 1 and 3 advertise the same address a:1
+            a:1 A:1             | wait 1    | nodes 1 and 2 advertise the same address a:1
+            [::1]:1 [0::1]:1    | wait 1    | nodes 1 and 2 advertise the same address [::1]:1
+            a:1 a:1             | unready 2 | nodes 1 and 2 advertise the same address a:1
+            a:1 a:1 a:1 a:1     | wait 1    | 4 nodes advertise the same address a:1
+            a:1 a:1 b:1 b:1     | wait 1    | nodes 1 and 2 advertise the same address a:1, one of 2 shared addresses
+            10.0.0.2:5000       | join 2    | nodes 1 and 2 advertise the same address 10.0.0.2:5000
+            10.0.0.2:5000       | service 2 | nodes 1 and 2 advertise the same address 10.0.0.2:5000
+            10.0.0.2:5000       | legacy 2  | nodes 1 and 2 advertise the same address 10.0.0.2:5000
+            a:1 a:1             | suspect 1 |
+            a:1 a:1             | expire 1  |
+            a:1 a:1             | stop 1    |
+            a:1 a:1             | join 2    |
+            """)
+    void activeNodesWithOneAddress_areAWarning(String addresses, String history, @Nullable String summary) {
+        for (String text : Splitter.on(' ').split(addresses)) {
+            HostPort address = HostPort.parse(text, 1);
+            NodeDetails details = new NodeDetails(address.host(), address.port(), List.of(), Map.of());
+            sessions.put(sessions.size() + 1, ++lastSession);
+            alpha.register(sessions.size(), lastSession, 1, NodeRole.MEMBER, details);
+        }
+        play(history);
+
+        assertThat(issues())
+                .filteredOn(issue -> issue.cause().equals("duplicate_address"))
+                .map(Issue::summary)
+                .isEqualTo(summary == null ? List.of() : List.of(summary));
     }
 
     @Test

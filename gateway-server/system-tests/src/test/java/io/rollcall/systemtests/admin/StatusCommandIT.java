@@ -9,6 +9,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AdminCli.Result;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -80,6 +81,27 @@ class StatusCommandIT {
             assertThat(checked.json()).map(it -> it.path("health").asText()).startsWith("down", "degraded", "empty");
             assertThat(checked.exitCode()).isEqualTo(NOT_HEALTHY);
         }
+    }
+
+    @Test
+    void aSharedAddress_andAnUnreadyReason_areShown() throws Exception {
+        cluster.startMember(1);
+        NodeCalls.join(cluster.node(2), 2, request -> request.setJoining(false).setIpAddress("10.0.0.1"));
+        String warning = "advertise the same address 10.0.0.1:5000";
+        assertBothForms("--check", 0, "healthy, 2 of 2 ready", "warning: nodes 1", warning, "the published port");
+
+        NodeCalls.join(cluster.node(3), 3, request -> request.setJoining(false)
+                .setMemberOfEpoch(1)
+                .setUnready(true)
+                .putMetadata("rollcall.unready-reason", "no peer responds"));
+        assertBothForms("", 0, "node 3 reports \"no peer responds\"", warning);
+
+        ConsoleHttp console = new ConsoleHttp(gateway);
+        console.signIn("admin", gateway.consolePassword());
+        String page = "/namespaces/" + cluster.name;
+        assertThat(console.page(page)).contains(warning, "no peer responds");
+        assertThat(console.page(page + "/nodes/2")).contains(warning).doesNotContain("no peer responds");
+        assertThat(console.page(page + "/nodes/3")).contains("no peer responds").doesNotContain(warning);
     }
 
     @Test

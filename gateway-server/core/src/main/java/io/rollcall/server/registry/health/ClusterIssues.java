@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * Explains why a cluster is not healthy, with one issue per cause. What follows from another cause is omitted: a
- * member that is unready because the others have crashed has no issue of its own.
+ * member that is unready because the others have crashed has no issue of its own. A healthy cluster can have a warning
+ * about {@link DuplicateAddresses}.
  *
  * @param lastSeen returns the time of a node's last heartbeat
  */
@@ -82,6 +83,7 @@ public record ClusterIssues(
         if (cluster.isLeaderMissing() && isUnexplained && !cluster.hasSilentMember()) {
             issues.add(ofMissingLeader());
         }
+        DuplicateAddresses.find(cluster.state()).ifPresent(issues::add);
         return issues;
     }
 

@@ -1,0 +1,54 @@
+package io.rollcall.server.registry.health;
+
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds active nodes that advertise the same host and port, as containers on different Docker hosts do. The gateway
+ * cannot refuse such a registration, because a new node may get the address of one whose crash is not yet known.
+ */
+public final class DuplicateAddresses {
+    public static final String CAUSE = "duplicate_address";
+
+    private DuplicateAddresses() {}
+
+    /** Returns one warning, which names the first shared address and counts the others. */
+    static Optional<Issue> find(NamespaceState state) {
+        Map<String, Node> firstHolders = new HashMap<>();
+        Map<String, List<Node>> shared = new LinkedHashMap<>();
+        state.liveNodes().filter(node -> node.status() == NodeStatus.ACTIVE).forEach(node -> {
+            String address = node.details().address().toLowerCase(Locale.ROOT);
+            Node first = firstHolders.putIfAbsent(address, node);
+            if (first != null) {
+                shared.computeIfAbsent(address, key -> new ArrayList<>(List.of(first)))
+                        .add(node);
+            }
+        });
+        return shared.values().stream().findFirst().map(nodes -> describe(nodes, shared.size()));
+    }
+
+    private static Issue describe(List<Node> nodes, int sharedAddresses) {
+        List<Integer> ids = nodes.stream().map(node -> node.id().value()).toList();
+        return new Issue(
+                Severity.WARNING,
+                CAUSE,
+                Issue.naming(ids) + " advertise the same address "
+                        + nodes.get(0).details().address()
+                        + (sharedAddresses > 1 ? ", one of " + sharedAddresses + " shared addresses" : ""),
+                nodes.stream().map(Node::joinedAt).sorted().toList().get(1), // The second node caused the conflict.
+                "a connection to that address reaches at most one of these nodes",
+                "advertise an address of each node that all other nodes can reach: in Docker, the host's address and"
+                        + " the published port; across sites, the node's address in a VPN",
+                "",
+                ids,
+                "");
+    }
+}
