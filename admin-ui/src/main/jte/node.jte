@@ -60,6 +60,7 @@
         <h2 id="h-registration">Registration</h2>
         <dl class="facts">
             <dt>Address</dt><dd><code>${node.details().address()}</code> <button class="button copy" type="button" data-copy="${node.details().address()}">Copy</button></dd>
+            <dt>Source address</dt><dd data-testid="source">@if(node.details().sourceAddress() == null)<span class="muted">unknown</span>@else<code>${node.details().sourceAddress()}</code>@endif@if(model.changedSource().isPresent())<span class="muted">, now connected from</span> <code>${model.changedSource().get()}</code>@endif</dd>
             <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.entry().joinedAt(), model.now())}</span></dd>
             <dt>Epoch</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
             @if(node.details().run() != null)<dt>Run</dt><dd><code>${node.details().run()}</code></dd>@endif

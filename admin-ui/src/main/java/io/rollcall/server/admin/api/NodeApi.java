@@ -82,6 +82,7 @@ public record NodeApi(NodeActions actions) {
     private static void addRegistration(JsonObject json, NodeView node) {
         json.put("host", node.details().host());
         json.put("port", node.details().port());
+        json.put("source_address", node.details().sourceAddress());
         json.put("capabilities", node.details().capabilities());
         json.put("last_seen", rounded(node.lastSeen()));
         json.put("joined_at", rounded(node.entry().joinedAt()));

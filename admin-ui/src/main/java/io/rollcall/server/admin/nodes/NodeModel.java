@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.nodes;
 
+import io.rollcall.net.HostPort;
 import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.admin.page.ApiEquivalent;
@@ -144,6 +145,17 @@ public record NodeModel(
                         .filter(issue ->
                                 !issue.nodes().isEmpty() && !(issue.cause().equals("refused") && problem.isPresent()))
                         .toList();
+    }
+
+    /** Returns the address of the newest connection to this gateway, if none has the source of the registration. */
+    public Optional<String> changedSource() {
+        NodeReport details = report.orElseThrow();
+        List<String> hosts = details.connections().stream()
+                .map(connection -> HostPort.parse(connection.address(), 1).host())
+                .toList();
+        return hosts.isEmpty() || hosts.contains(details.node().details().sourceAddress())
+                ? Optional.empty()
+                : Optional.of(hosts.get(hosts.size() - 1));
     }
 
     public HeartbeatStrip strip() {

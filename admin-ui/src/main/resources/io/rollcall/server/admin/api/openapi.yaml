@@ -1253,6 +1253,11 @@ components:
         host: {type: string}
         port: {type: integer}
         capabilities: {type: array, items: {type: string}}
+        source_address:
+          type: [string, "null"]
+          description: >-
+            The IP address from which the node began its session or last changed its details. It differs from host
+            behind NAT or a proxy, which alone is no fault.
         client_version: {type: [string, "null"], description: Null if the client did not send its Rollcall version.}
         state:
           type: string

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param port the node's port, from 1 to 65535
  * @param clientVersion the Rollcall version of the node's client, or null if it sent none
  * @param run the name of the node's run, or null for the unnamed run (B10)
+ * @param sourceAddress the IP address from which the gateway received these details, or null if it is unknown. It is
+ *     only for display to administrators, and the node port never reveals it
  */
 public record NodeDetails(
         String host,
@@ -25,7 +28,8 @@ public record NodeDetails(
         List<String> capabilities,
         Map<String, String> metadata,
         @Nullable String clientVersion,
-        @Nullable String run) {
+        @Nullable String run,
+        @Nullable String sourceAddress) {
     public static final int MAX_VERSION_LENGTH = 64;
 
     /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
@@ -62,14 +66,27 @@ public record NodeDetails(
         metadata = intern(metadata);
         clientVersion = clientVersion == null ? null : intern(clientVersion);
         run = run == null ? null : intern(run);
+        sourceAddress = host.equals(sourceAddress) ? host : sourceAddress; // Without NAT, one string serves both.
     }
 
     public NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {
-        this(host, port, capabilities, metadata, null, null);
+        this(host, port, capabilities, metadata, null, null, null);
     }
 
     public NodeDetails inRun(@Nullable String name) {
-        return new NodeDetails(host, port, capabilities, metadata, clientVersion, name);
+        return new NodeDetails(host, port, capabilities, metadata, clientVersion, name, sourceAddress);
+    }
+
+    public NodeDetails withSourceAddress(@Nullable String source) {
+        return new NodeDetails(host, port, capabilities, metadata, clientVersion, run, source);
+    }
+
+    /**
+     * Compares only what the node has sent. A retry may arrive through another NAT address or load balancer, and must
+     * still cause no write.
+     */
+    boolean isRepeatedBy(NodeDetails other) {
+        return equals(Objects.equals(sourceAddress, other.sourceAddress) ? other : other.withSourceAddress(sourceAddress));
     }
 
     private static List<String> intern(List<String> texts) {

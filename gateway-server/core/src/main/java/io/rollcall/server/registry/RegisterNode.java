@@ -62,7 +62,7 @@ public record RegisterNode(
     @Override
     public boolean isAlreadyAppliedTo(NamespaceState state) {
         return state.live(id)
-                .filter(node -> isSameSession(node) && node.details().equals(details))
+                .filter(node -> isSameSession(node) && node.details().isRepeatedBy(details))
                 .isPresent();
     }
 
@@ -156,7 +156,7 @@ public record RegisterNode(
 
     private Registration handleRetry(Draft draft, Node node) {
         Node active = node.status() == NodeStatus.ACTIVE ? node : node.with(NodeStatus.ACTIVE, now);
-        Node updated = active.with(details);
+        Node updated = node.details().isRepeatedBy(details) ? active : active.with(details);
         if (!updated.equals(node)) {
             draft.put(updated);
         }
@@ -172,7 +172,7 @@ public record RegisterNode(
     }
 
     private boolean isUnchanged(Node node) {
-        return node.status() == NodeStatus.ACTIVE && node.details().equals(details) && node.role() == role;
+        return node.status() == NodeStatus.ACTIVE && node.details().isRepeatedBy(details) && node.role() == role;
     }
 
     private Registration registered(Draft draft, boolean isNew, boolean isBootstrapNode, boolean isIncarnationOnly) {

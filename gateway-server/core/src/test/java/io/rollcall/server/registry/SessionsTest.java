@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
@@ -29,6 +30,26 @@ class SessionsTest {
         assertThat(alpha.state().endedSessions().of(NodeId.of(1), 11)).contains(SessionEnd.Reason.REPLACED);
         assertThat(alpha.remove(1, 11).found()).isFalse();
         assertThat(alpha.state().liveCount()).isEqualTo(1);
+    }
+
+    @Test
+    void anotherSourceAddress_isStoredWithAnUpdateOrANewSession_butCausesNoWrite() {
+        Node first = registerFrom("192.0.2.1:40000", 11, 5000).node();
+        assertThat(first.details().sourceAddress()).isEqualTo("192.0.2.1");
+        assertThat(registerFrom("192.0.2.2:40000", 11, 5000).node()).isEqualTo(first);
+
+        Node updated = registerFrom("[fd00::3]:40000", 11, 6000).node();
+        assertThat(updated.details().sourceAddress()).isEqualTo("fd00::3");
+
+        RegisterNode.Registration restart = registerFrom("192.0.2.4:40000", 12, 6000);
+        assertThat(restart.node().details().sourceAddress()).isEqualTo("192.0.2.4");
+        assertThat(restart.isIncarnationOnly()).isTrue();
+    }
+
+    private RegisterNode.Registration registerFrom(String source, long incarnation, int port) {
+        NodeDetails details = new NodeDetails("10.0.0.1", port, List.of(), Map.of())
+                .withSourceAddress(CallIdentity.unknown(source).host());
+        return alpha.register(1, incarnation, 0, NodeRole.INELIGIBLE, details);
     }
 
     @Test

@@ -37,7 +37,7 @@ class BothFormsIT {
 
     /** The fields that the node port does not reveal. */
     private static final List<String> ADMINISTRATORS_ONLY =
-            List.of("name", "enrollment", "certificate_expires_at", "leader_claim", "likely_cause");
+            List.of("name", "enrollment", "certificate_expires_at", "source_address", "leader_claim", "likely_cause");
 
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(OperatedCluster::configure);

@@ -59,7 +59,7 @@ final class NodeFields {
         if (!VERSION.matcher(version).matches()) {
             throw invalid("client_version: invalid character (expected: ASCII letters, digits or any of .+-_)");
         }
-        return new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version, null);
+        return new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version, null, null);
     }
 
     /** Returns the name of a registration's run, or null for the unnamed run (B10). */

@@ -111,7 +111,7 @@ public record RegistryService(
                 DeferredRefusal.current(),
                 new RegisterNode(
                         id,
-                        details,
+                        details.withSourceAddress(CurrentCall.identity().host()),
                         request.getIncarnation(),
                         memberOfEpoch,
                         quotas.of(namespace).registry(),

@@ -48,6 +48,15 @@ public record CallIdentity(@Nullable Caller caller, String id, String address, S
         return caller == null ? null : caller.namespace();
     }
 
+    /** Returns the remote IP address without its port and brackets, or null if there is no remote address. */
+    public @Nullable String host() {
+        int colon = address.lastIndexOf(':');
+        if (colon < 0) {
+            return null;
+        }
+        return address.startsWith("[") ? address.substring(1, colon - 1) : address.substring(0, colon);
+    }
+
     /** Returns this identity with the ID of the token that the caller presented. */
     public CallIdentity withToken(String tokenId) {
         return new CallIdentity(caller, id, address, serial, tokenId);

@@ -40,7 +40,7 @@ class StoredFormatTest {
     private static final Session SESSION = new Session(NodeId.of(7), new Incarnation(-71, false));
     private static final Node NODE = new Node(
             SESSION,
-            new NodeDetails("10.0.0.7", 5000, List.of("raft"), Map.of("zone", "\"ä\u0000"), "0.1.0", null),
+            new NodeDetails("10.0.0.7", 5000, List.of("raft"), Map.of("zone", "\"ä\u0000"), "0.1.0", null, "192.0.2.7"),
             NodeStatus.SUSPECTED,
             AT,
             2,
@@ -55,7 +55,8 @@ class StoredFormatTest {
     private static final String SESSION_TEXT = "{\"node\":7,\"incarnation\":{\"number\":-71,\"implicit\":false}}";
     private static final String NODE_TEXT = "{\"session\":" + SESSION_TEXT
             + ",\"details\":{\"host\":\"10.0.0.7\",\"port\":5000,\"capabilities\":[\"raft\"],"
-            + "\"metadata\":{\"zone\":\"\\\"ä\\u0000\"},\"clientVersion\":\"0.1.0\"},\"status\":\"SUSPECTED\","
+            + "\"metadata\":{\"zone\":\"\\\"ä\\u0000\"},\"clientVersion\":\"0.1.0\","
+            + "\"sourceAddress\":\"192.0.2.7\"},\"status\":\"SUSPECTED\","
             + "\"statusSince\":\"2026-11-01T12:00:00.000000001Z\",\"epoch\":2,"
             + "\"joinedAt\":\"2026-11-01T12:00:00.000000001Z\",\"revision\":9,\"role\":\"MEMBER\","
             + "\"timing\":{\"intervalMillis\":10000,\"timeoutMillis\":60000}}";
