@@ -519,7 +519,7 @@ class MemberTest(GatewayCase):
     def test_unready_reason_of_an_asyncio_member_is_shown(self):
         async def run():
             async with aio.GatewayClient(self.gateway.target, self.node(1), timeout=TIMEOUT) as client:
-                member = await client.join("10.0.0.1", 5000)
+                member = client.join("10.0.0.1", 5000)
                 await member.report_ready(await member.wait_for_start())
                 member.set_ready(False, reason="alone")
                 self.await_message(self.operator(self.gateway), "alone")

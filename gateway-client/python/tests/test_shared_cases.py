@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import errno
 import functools
 import itertools
 import pickle
@@ -30,6 +31,7 @@ from rollcall import (
 from rollcall._description import NodeDescription
 from rollcall._details import Details
 from rollcall._freshness import SearchSchedule
+from rollcall._route import AdvertisedAddress
 from rollcall._session_loop import SessionLoop
 from rollcall._watch import WatchStream
 from rollcall.legacy import GRPCGatewayClient
@@ -70,6 +72,15 @@ class SharedCasesTest(unittest.TestCase):
         """Returns a client that tries the targets in the given order."""
         with mock.patch("rollcall._connections.preference_order", lambda given, _: given):
             return self.resources.enter_context(GatewayClient(targets, self.files.node(1), timeout=timeout))
+
+    @cases("advertised-addresses")
+    def test_each_loss_of_the_address_is_reported_once(self, host, checks, expected):
+        address, losses = AdvertisedAddress(), 0
+        for check in checks.split():
+            error = OSError(errno.EMFILE if check == "error" else errno.EADDRNOTAVAIL, check)
+            with mock.patch("rollcall._route._bind", side_effect=None if check == "has" else error):
+                losses += address.detect_loss("192.0.2.2" if check == "other" else host)
+        self.assertEqual(int(expected), losses)
 
     @cases("session-listeners")
     def test_session_whose_listener_raises_continues_or_ends(self, event, thrown, state):

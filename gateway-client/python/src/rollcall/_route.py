@@ -1,6 +1,8 @@
-"""Finds the address that a node advertises by default."""
+"""Finds the address that a node advertises by default, and detects its loss."""
 
+import errno
 import ipaddress
+import logging
 import socket
 import threading
 from typing import Sequence
@@ -8,6 +10,8 @@ from typing import Sequence
 from ._errors import GatewayError
 from ._https import Deadline, look_up
 from ._proxy import proxy_for
+
+_log = logging.getLogger("rollcall")
 
 
 def local_address(targets: Sequence[str], timeout: float) -> str:
@@ -31,3 +35,36 @@ def local_address(targets: Sequence[str], timeout: float) -> str:
     if sources:
         return str(min(sources, key=lambda source: (source.is_link_local, source.is_loopback, source.version)))
     raise GatewayError(f"this machine has no route to the gateway ({'; '.join(failures)})", "UNAVAILABLE")
+
+
+class AdvertisedAddress:
+    """Detects that the machine has lost the IP address that a node advertises, as when a laptop changes networks.
+
+    An address that the machine has never had, such as that of a NAT router, is no loss. Not thread-safe.
+    """
+
+    def __init__(self) -> None:
+        self._local_host = ""  # The host of the previous check, if the machine had it.
+
+    def detect_loss(self, host: str) -> bool:
+        """Returns True once for each loss. Resolves no name, because a lookup could delay a heartbeat."""
+        was_local = host == self._local_host
+        try:
+            address = ipaddress.ip_address(host.strip("[]"))
+        except ValueError:
+            self._local_host = ""
+            return False
+        try:
+            _bind(str(address))
+            self._local_host = host
+        except OSError as e:
+            if e.errno == errno.EADDRNOTAVAIL:
+                self._local_host = ""
+                return was_local
+            _log.debug("Cannot check whether this machine has the address %s: %s", host, e)
+        return False
+
+
+def _bind(ip: str) -> None:
+    with socket.socket(socket.AF_INET6 if ":" in ip else socket.AF_INET, socket.SOCK_DGRAM) as probe:
+        probe.bind((ip, 0))

@@ -14,6 +14,7 @@ from ._connections import Connections
 from ._credentials import Validity
 from ._errors import GatewayError, cause_of
 from ._model import Registration
+from ._route import AdvertisedAddress
 
 _log = logging.getLogger("rollcall")
 
@@ -82,6 +83,13 @@ class SessionListener:
         The warning comes when less than a tenth of the lifetime is left, and less than a day.
         """
 
+    def address_lost(self, host: str) -> None:
+        """Called once when this machine loses the IP address that the node advertises.
+
+        The address is checked before each heartbeat, also during an outage. Host names and addresses that the machine
+        has never had are not reported. The node keeps advertising the address until the application calls ``update``.
+        """
+
     def replaced(self) -> None:
         """Called when another process has registered as this node. This process must stop acting as the node."""
 
@@ -119,6 +127,7 @@ class SessionNotifier:
         self._on_event = on_event
         self._reported_errors: Set[str] = set()  # The errors already reported during the current outage.
         self._warned: List[Validity] = []
+        self._address = AdvertisedAddress()
 
     def registered(self, registration: Registration) -> None:
         self._notify(lambda: self._listener.registered(registration))
@@ -166,6 +175,16 @@ class SessionNotifier:
                 _log.warning("%s expires at %s and has not been renewed yet", path, expires_at.isoformat())
                 self._notify(functools.partial(self._listener.credentials_expire_soon, path, expires_at))
         self._warned = expiring
+
+    def warn_if_address_lost(self, host: str) -> None:
+        if self._address.detect_loss(host):
+            _log.warning(
+                "Node %s is unreachable, because this machine no longer has the advertised address %s;"
+                " restore that address, or restart the node with the current one",
+                self._node_id,
+                host,
+            )
+            self._notify(lambda: self._listener.address_lost(host))
 
     def _notify(self, callback: Callable[[], None]) -> None:
         self._on_event()

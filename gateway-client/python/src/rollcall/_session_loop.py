@@ -335,6 +335,7 @@ class SessionLoop:
         stamp = self._calls.connections.credentials._stamp_with_token()
         self._stamp_at_fault = None
         try:
+            self.notifier.warn_if_address_lost(self._details.latest.address[0])
             with self._call_lock:
                 if self._state is SessionState.REGISTERED:
                     self._send_heartbeat()

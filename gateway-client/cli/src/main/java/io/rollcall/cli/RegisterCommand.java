@@ -5,6 +5,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.session.AdvertisedAddress;
 import io.rollcall.process.StopSignal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,6 +109,11 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
                         + (gateway.enrollment().isPresent()
                                 ? ", and has not been renewed; to find out why, run 'rollcall doctor' with the same credentials"
                                 : "; renew it"));
+    }
+
+    @Override
+    public void addressLost(String host) {
+        output.event("warning", AdvertisedAddress.describeLoss(host));
     }
 
     @Override

@@ -40,6 +40,13 @@ public interface SessionListener {
     default void credentialsExpireSoon(Path file, Instant expiresAt) {}
 
     /**
+     * Called once when this machine loses the IP address that the node advertises. The address is checked before each
+     * heartbeat, also during an outage. Host names and addresses that the machine has never had are not reported. The
+     * node keeps advertising the address until the application calls {@link NodeSession#update}.
+     */
+    default void addressLost(String host) {}
+
+    /**
      * Called when the gateway stops responding or refuses calls. The session keeps retrying. This method is called once
      * per outage, and again if the status code or reason changes. If {@link GatewayException#isTransient} is false, the
      * problem needs action, such as renewing a token.

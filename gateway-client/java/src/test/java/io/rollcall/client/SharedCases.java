@@ -15,7 +15,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 /** Supplies a parameterized test with the rows of one section of {@code client-cases.txt}. A "-" becomes null. */
 @Retention(RetentionPolicy.RUNTIME)
 @ArgumentsSource(SharedCases.Rows.class)
-@interface SharedCases {
+public @interface SharedCases {
     /** Returns the name of the section. */
     String value();
 

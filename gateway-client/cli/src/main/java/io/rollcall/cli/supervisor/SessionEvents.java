@@ -2,6 +2,7 @@ package io.rollcall.cli.supervisor;
 
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.session.AdvertisedAddress;
 import java.util.function.Consumer;
 
 /** Logs the outages of a session. */
@@ -10,6 +11,11 @@ final class SessionEvents implements SessionListener {
 
     SessionEvents(Consumer<String> log) {
         this.log = log;
+    }
+
+    @Override
+    public void addressLost(String host) {
+        log.accept(AdvertisedAddress.describeLoss(host));
     }
 
     @Override

@@ -81,6 +81,11 @@ public final class TestNetwork implements AutoCloseable {
             ip("link set " + name + (isCut ? " nomaster" : " master " + bridge));
         }
 
+        /** Removes the host's address, as when a laptop leaves its network. */
+        public void removeAddress() throws IOException, InterruptedException {
+            ip("-n " + name + " address flush to " + address);
+        }
+
         public void cutOffFromEtcd(boolean isCut) throws IOException, InterruptedException {
             cutOffFrom(etcdAddress(), isCut);
         }

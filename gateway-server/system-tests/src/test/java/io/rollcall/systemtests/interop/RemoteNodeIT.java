@@ -7,6 +7,7 @@ import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.PythonClient;
 import io.rollcall.systemtests.harness.TestNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +78,48 @@ class RemoteNodeIT {
                 assertThat(member.terminate()).isZero();
             }
             assertThat(state).content().contains("\"host\":\"" + second.address() + "\"");
+        }
+    }
+
+    @Test
+    void eachClient_warnsWhenItsMachineLosesTheAdvertisedAddress(@TempDir Path dir) throws Exception {
+        String program = """
+                import logging, sys, rollcall
+                logging.basicConfig()
+                class Listener(rollcall.SessionListener):
+                    def address_lost(self, host):
+                        print("lost", host, flush=True)
+                client = rollcall.GatewayClient(*sys.argv[1:], server_name="localhost")
+                client.join(client.local_address(), 6000, listener=Listener()).wait_for_start()
+                print("joined", flush=True)
+                input()
+                """;
+        try (TestNetwork network = new TestNetwork();
+                InProcessGateway gateway = GatewayBuilder.in(dir)
+                        .options("--host=0.0.0.0", "--heartbeat-interval=1s")
+                        .start()) {
+            TestNetwork.Host host = network.add();
+            String target = network.balancerAddress() + ":" + gateway.port();
+            Path credentials = gateway.certs().namespace("alpha").nodeDirectory(3);
+            List<String> command = new ArrayList<>(host.exec());
+            command.addAll(List.of(PythonClient.install(dir).toString(), "-c", program, target, credentials.toString()));
+            try (ChildProcess service = register(host.exec(), gateway, 2, "--target=" + target, "--address=:5000");
+                    ChildProcess member = run(host, gateway, Files.createDirectory(dir.resolve("volume")), target)) {
+                service.awaitLine("staying registered");
+                member.awaitText("serving at");
+                try (ChildProcess python = ChildProcess.command(command, Map.of())) {
+                    python.awaitLine("joined");
+                    List<ChildProcess> nodes = List.of(service, member, python);
+                    String warning = "no longer has the advertised address " + host.address();
+                    nodes.forEach(node -> assertThat(node.lines()).noneMatch(line -> line.contains(warning)));
+
+                    host.removeAddress();
+
+                    nodes.forEach(node -> node.awaitText(warning));
+                    python.awaitLine("lost " + host.address());
+                    member.terminate();
+                }
+            }
         }
     }
 

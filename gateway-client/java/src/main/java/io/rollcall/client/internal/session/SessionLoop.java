@@ -177,6 +177,7 @@ public final class SessionLoop {
         List<String> stamps = calls.credentialStamps();
         try {
             notifier.warnIfExpiring(calls.credentials());
+            notifier.warnIfAddressLost(updates.latest().host());
             if (state == SessionState.REGISTERED) {
                 sendHeartbeat();
             } else if (!state.isTerminal()) {

@@ -1,0 +1,61 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.net.Host;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that the machine has lost the IP address that a node advertises, as when a laptop changes networks. An
+ * address that the machine has never had, such as that of a NAT router, is no loss. Not thread-safe.
+ */
+public final class AdvertisedAddress {
+    private static final Logger log = LoggerFactory.getLogger(AdvertisedAddress.class);
+
+    private final Binder binder;
+
+    /** The host of the previous check if the machine had it, or else empty. */
+    private String localHost = "";
+
+    /** Throws a {@link BindException} unless the machine has the address. */
+    interface Binder {
+        void bind(InetAddress address) throws IOException;
+    }
+
+    AdvertisedAddress() {
+        // A host with many containers has hundreds of interfaces, which are too slow to list at each heartbeat.
+        this(address -> new DatagramSocket(0, address).close());
+    }
+
+    AdvertisedAddress(Binder binder) {
+        this.binder = binder;
+    }
+
+    /** Returns true once for each loss. Resolves no name, because a lookup could delay a heartbeat. */
+    boolean detectLoss(String host) {
+        boolean wasLocal = host.equals(localHost);
+        if (!Host.isIpAddress(host)) {
+            localHost = "";
+            return false;
+        }
+        try {
+            binder.bind(InetAddress.getByName(host));
+            localHost = host;
+        } catch (BindException e) {
+            localHost = "";
+            return wasLocal;
+        } catch (IOException e) {
+            log.debug("Cannot check whether this machine has the address {}: {}", host, e.getMessage());
+        }
+        return false;
+    }
+
+    /** Returns the warning of the client and the command line. */
+    public static String describeLoss(String host) {
+        return "this machine no longer has the advertised address " + host
+                + "; restore that address, or restart the node with the current one";
+    }
+}
