@@ -84,7 +84,7 @@ class StatusCommandIT {
     }
 
     @Test
-    void aSharedAddress_andAnUnreadyReason_areShown() throws Exception {
+    void aSharedAddress_theSourceAddress_andAnUnreadyReason_areShown() throws Exception {
         cluster.startMember(1);
         NodeCalls.join(cluster.node(2), 2, request -> request.setJoining(false).setIpAddress("10.0.0.1"));
         String warning = "advertise the same address 10.0.0.1:5000";
@@ -100,6 +100,9 @@ class StatusCommandIT {
         console.signIn("admin", gateway.consolePassword());
         String page = "/namespaces/" + cluster.name;
         assertThat(console.page(page)).contains(warning, "no peer responds");
+        assertThat(console.page(page + "/nodes/1")).containsPattern("Source address.*<code>127.0.0.1</code></dd>");
+        assertThat(cluster.asAdministrator("node list NAMESPACE --json").out())
+                .contains("\"source_address\":\"127.0.0.1\"");
         assertThat(console.page(page + "/nodes/2")).contains(warning).doesNotContain("no peer responds");
         assertThat(console.page(page + "/nodes/3")).contains("no peer responds").doesNotContain(warning);
     }
