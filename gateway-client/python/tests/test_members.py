@@ -503,7 +503,7 @@ class MemberTest(GatewayCase):
             member.wait_for_view(lambda v: (v.nodes[1].unready, v.nodes[1].metadata) == expected, timeout=TIMEOUT)
 
         self.assertRaisesRegex(TypeError, "reason", member.set_ready, False, reason=OSError())
-        for reason, shown in (("a\nb\ud800" + "x" * 2000, "a?b?" + "x" * 196 + "…"), ("", ""), ("alone", "alone")):
+        for reason, shown in (("a\nb\ud800" + "x" * 2000, "a?b?" + "x" * 196 + "…"), (None, ""), ("alone", "alone")):
             member.set_ready(False, reason=reason)
             self.await_message(operator, shown)
         member.update(metadata={"zone": "a"})

@@ -205,7 +205,7 @@ class ClusterMember:
         """
         self._wakeups.run(self._report_ready(start, timeout))
 
-    def set_ready(self, is_ready: bool, *, reason: str = "") -> None:
+    def set_ready(self, is_ready: bool, *, reason: Optional[str] = None) -> None:
         """Takes back this node's ready report, or renews it (B9). Never blocks; the value is sent in the background.
 
         An unready node remains a member of its epoch, and its epoch file does not change. It cannot be the leader, and
@@ -220,7 +220,7 @@ class ClusterMember:
         if not self._has_been_ready:
             raise ValueError(f"node {self.node_id} has never been ready; call report_ready first")
         is_unready = not _arguments.instance("is_ready", is_ready, bool)
-        self._reports.set_unready(is_unready, _arguments.instance("reason", reason, str))
+        self._reports.set_unready(is_unready, "" if reason is None else _arguments.instance("reason", reason, str))
 
     def report_leader(self, leader_id: int, *, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.

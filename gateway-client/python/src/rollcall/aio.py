@@ -166,7 +166,7 @@ class ClusterMember(_Closing):
     def report_leader(self, leader_id: int, *, term: Optional[int] = None) -> None:
         self._member.report_leader(leader_id, term=term)
 
-    def set_ready(self, is_ready: bool, *, reason: str = "") -> None:
+    def set_ready(self, is_ready: bool, *, reason: Optional[str] = None) -> None:
         self._member.set_ready(is_ready, reason=reason)
 
     def clear_leader_report(self) -> None:
