@@ -15,7 +15,7 @@ with GatewayClient(targets, credentials) as client, GatewayClient(targets, crede
     reader.leader()
     watch.wait_for_view(bool)
     print("connected", flush=True)
-    client._register_eligible("10.0.0.3", 5000)  # Node 2 reports a leader without waiting for a ready step.
+    client._register_eligible("127.0.0.1", 3)  # Node 2 reports a leader without waiting for a ready step.
     previous = None
     while True:
         try:

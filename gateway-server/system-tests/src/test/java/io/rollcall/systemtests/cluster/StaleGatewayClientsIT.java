@@ -121,7 +121,7 @@ class StaleGatewayClientsIT {
         System.out.printf("StaleGatewayClientsIT: reaches peer %s, owner %s: %s%n", reachesPeer, isOwner, times);
         assertThat(times.values()).allSatisfy(time -> assertThat(time)
                 .isLessThan(LEASE.plus(GRACE).plusSeconds(5)));
-        assertThat(runCli(String.join(",", targets), "cluster", "leader")).isEqualTo("node 3 at 10.0.0.3:5000, term 2");
+        assertThat(runCli(String.join(",", targets), "cluster", "leader")).isEqualTo("node 3 at 127.0.0.1:3, term 2");
         await().untilAsserted(() -> assertThat(runCli(isolated.target(), "doctor"))
                 .contains(reachesPeer ? "FAIL  state: " : "WARN  state: "));
         await().until(() -> session.state() == SessionState.REGISTERED);
@@ -227,7 +227,7 @@ class StaleGatewayClientsIT {
         pythonNode.awaitLine("connected");
 
         isHealthyReachable = true;
-        session = new DiscoveryNode(node).joinCluster(NodeDescription.of("10.0.0.2", 5000));
+        session = new DiscoveryNode(node).joinCluster(NodeDescription.of("127.0.0.1", 2));
         assertThat(session.reportLeader(2, OptionalLong.of(1)).accepted()).isTrue();
         pythonNode.awaitLine("watch=2 read=2");
     }
