@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The model of a node's page.
@@ -123,12 +122,13 @@ public record NodeModel(
 
     /** Returns the issues that concern this node. A shared address matters even if the node is ready. */
     public List<Issue> issues() {
-        Predicate<Issue> isAboutAddress = issue -> issue.cause().equals(DuplicateAddresses.CAUSE);
-        List<Issue> issues = new ArrayList<>(
-                explain(cluster.issues().stream().filter(isAboutAddress.negate()).toList()));
-        cluster.issues().stream()
-                .filter(isAboutAddress.and(issue -> issue.nodes().contains(id)))
-                .forEach(issues::add);
+        List<Issue> others = cluster.issues().stream()
+                .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
+                .toList();
+        List<Issue> issues = new ArrayList<>(explain(others));
+        if (others.size() < cluster.issues().size()) { // The namespace's warning names only a few of the nodes.
+            DuplicateAddresses.findFor(id, cluster.cluster().state()).ifPresent(issues::add);
+        }
         return issues;
     }
 

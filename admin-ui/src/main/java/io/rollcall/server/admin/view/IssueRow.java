@@ -41,6 +41,7 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
                 new Action("Renew it", "/security");
             case "gateway_missing", "peer_unreachable", "gateway_outdated" ->
                 new Action("Check the gateways", "/gateways");
+            case "duplicate_address" -> new Action("Check its address", path);
             default -> new Action(issue.nodes().isEmpty() ? "View the events" : "Check its log", path);
         };
     }

@@ -99,12 +99,15 @@ class StatusCommandIT {
         ConsoleHttp console = new ConsoleHttp(gateway);
         console.signIn("admin", gateway.consolePassword());
         String page = "/namespaces/" + cluster.name;
-        assertThat(console.page(page)).contains(warning, "no peer responds");
+        assertThat(console.page(page)).contains(warning, "Check its address", "no peer responds");
         assertThat(console.page(page + "/nodes/1")).containsPattern("Source address.*<code>127.0.0.1</code></dd>");
         assertThat(cluster.asAdministrator("node list NAMESPACE --json").out())
                 .contains("\"source_address\":\"127.0.0.1\"");
         assertThat(console.page(page + "/nodes/2")).contains(warning).doesNotContain("no peer responds");
         assertThat(console.page(page + "/nodes/3")).contains("no peer responds").doesNotContain(warning);
+
+        NodeCalls.join(cluster.node(4), 4, request -> request.setIpAddress("10.0.0.3"));
+        assertThat(console.page(page + "/nodes/4")).contains("advertise the same address 10.0.0.3:5000");
     }
 
     @Test

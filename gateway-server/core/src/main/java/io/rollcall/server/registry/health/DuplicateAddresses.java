@@ -4,6 +4,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,19 @@ public final class DuplicateAddresses {
 
     /** Returns one warning, which names the first shared address and counts the others. */
     static Optional<Issue> find(NamespaceState state) {
+        Collection<List<Node>> groups = groups(state);
+        return groups.stream().findFirst().map(nodes -> describe(nodes, groups.size()));
+    }
+
+    /** Returns the warning about one node's address. Scans all nodes. */
+    public static Optional<Issue> findFor(int id, NamespaceState state) {
+        return groups(state).stream()
+                .filter(nodes -> nodes.stream().anyMatch(node -> node.id().value() == id))
+                .findFirst()
+                .map(nodes -> describe(nodes, 1));
+    }
+
+    private static Collection<List<Node>> groups(NamespaceState state) {
         Map<String, Node> firstHolders = new HashMap<>();
         Map<String, List<Node>> shared = new LinkedHashMap<>();
         state.liveNodes().filter(node -> node.status() == NodeStatus.ACTIVE).forEach(node -> {
@@ -32,7 +46,7 @@ public final class DuplicateAddresses {
                         .add(node);
             }
         });
-        return shared.values().stream().findFirst().map(nodes -> describe(nodes, shared.size()));
+        return shared.values();
     }
 
     private static Issue describe(List<Node> nodes, int sharedAddresses) {
