@@ -11,7 +11,6 @@ import io.rollcall.cli.supervisor.VolumeState.Phase;
 import io.rollcall.client.ClusterView;
 import io.rollcall.net.HostPort;
 import io.rollcall.process.SupervisorStatus;
-import io.rollcall.text.Consequences;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -230,7 +229,10 @@ final class MemberRules {
         }
         return needsRecovery
                 ? offerPosition()
-                : act(Action.WAIT, "waiting for a ready member; " + Consequences.INSTEAD_OF_A_RESET);
+                : act(
+                        Action.WAIT,
+                        "waiting for a ready member; start the members that have the cluster's data;"
+                                + " if too few are left, 'rollcall status' shows the next step");
     }
 
     /**

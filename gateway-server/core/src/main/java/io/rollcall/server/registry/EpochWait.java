@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.text.Consequences;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +31,9 @@ public record EpochWait(
         /** The waiting node must stay connected for a node timeout, and then find no expired member running. */
         PROBE,
         /** No request can end the epoch. */
-        RESET
+        RESET,
+        /** Like {@code RESET}, but no member is expected to return, so there is nothing to recover. */
+        RETIRED
     }
 
     /** Returns the wait, or empty if the epoch may end immediately. Scans the namespace's nodes. */
@@ -44,18 +47,35 @@ public record EpochWait(
         Optional<Node> member = state.liveMembers()
                 .max(Comparator.comparing(Node::revision)); // The last one to be suspected usually expires last.
         if (policy == BootstrapPolicy.ONCE || bootstrap.hasDisks()) {
+            Kind kind = haveAllMembersRetired(state) ? Kind.RETIRED : Kind.RESET;
             String example = member.map(Node::session)
                     .or(() -> expiredMembers(state).stream().findFirst().map(ExpiredMember::session))
                     .map(session -> ", such as node " + session.node())
                     .orElse("");
-            return Optional.of(forReset("a ready member of epoch " + bootstrap.epoch() + example
+            String waitingFor = "a ready member of epoch " + bootstrap.epoch() + example
                     + ", with no time limit because "
                     + (bootstrap.hasDisks()
                             ? "the members have disks"
-                            : "the bootstrap policy is once, not when-empty")));
+                            : "the bootstrap policy is once, not when-empty");
+            return Optional.of(new EpochWait(kind, waitingFor, null, List.of()));
         }
         return member.map(node -> forLease(node, " to become ready or lose its lease"))
                 .or(() -> forExpired(state));
+    }
+
+    /** A member with a disk is expected until it is retired (H1). One without a disk retires by leaving. */
+    private static boolean haveAllMembersRetired(NamespaceState state) {
+        Bootstrap bootstrap = state.bootstrap();
+        Session creator = bootstrap.bootstrapNode();
+        // After an adoption (B7), or at the start of a recovery (S4), the registry may not know the members yet.
+        if (!state.isClusterGone() || creator == null || !state.hasEverBeenMember(creator.node())) {
+            return false;
+        }
+        return bootstrap.hasDisks()
+                ? state.endedSessions().byNode().keySet().stream()
+                        .flatMap(id -> state.endedSessions().departureOf(id).stream())
+                        .noneMatch(departure -> departure.isMissingFrom(bootstrap))
+                : expiredMembers(state).isEmpty();
     }
 
     private static Optional<EpochWait> forExpired(NamespaceState state) {
@@ -101,6 +121,15 @@ public record EpochWait(
 
     /** Returns how an operator can end the wait. A reset would lock out the members that have the epoch's data. */
     public String remedy(NamespaceName namespace, Bootstrap bootstrap) {
+        if (kind == Kind.RETIRED) {
+            String reset = "all members have left; to start a new cluster, run 'rollcall cluster reset " + namespace
+                    + " --force --reason TEXT' with admin.json, or use the console; this locks out the old members,"
+                    + " and gives up their data";
+            return bootstrap.hasDisks()
+                    ? reset
+                    : reset + "; a cluster that keeps its state only in memory needs no reset after"
+                            + " 'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
+        }
         if (bootstrap.hasDisks()) {
             return Consequences.INSTEAD_OF_A_RESET;
         }

@@ -178,6 +178,34 @@ class ClusterHealthTest {
         }
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            ratis 2, retire 1 2                       | cluster reset
+            etcd 2, stop 1 2, remove 1 2              | cluster reset
+            etcd 2, expire 1, remove 1, revoke 2      | cluster reset
+            memory 2, retire 1, stop 2                | cluster reset, when-empty
+            memory 2, expire 1, stop 2                | cluster reset
+            ratis 2, retire 1, stop 2                 | volume recover
+            ratis 2, retire 1, stop 2, join 2         | volume recover
+            ratis 2, retire 1, expire 2, forget 2     | volume recover
+            ratis 2, retire 1, suspect 2              | volume recover
+            ratis 2, retire 1, unready 2              | volume recover
+            ratis 2, retire 1, evict 2                | volume recover
+            force 1                                   | volume recover
+            """)
+    void theAdviceForAWaitingNode_namesARecovery_onlyWhileAMemberWithADiskIsExpected(String history, String expected) {
+        NamespaceState state = play(history + ", join 9").state();
+        String forTheNode = EpochWait.in(state, BootstrapPolicy.ONCE)
+                .orElseThrow()
+                .remedy(new NamespaceName("alpha"), state.bootstrap());
+
+        for (String advice : List.of(forTheNode, issues().get(0).lastResort())) {
+            assertThat(List.of("cluster reset", "when-empty", "volume recover"))
+                    .filteredOn(advice::contains)
+                    .containsExactly(expected.split(", "));
+        }
+    }
+
     @Test
     void s4_aMember_staysKnown_afterARestartLoopHasDisplacedItsOldSessions() {
         play("etcd 2, stop 1 2" + ", join 2, crash 2".repeat(EndedSessions.MAX_PER_NODE + 1));

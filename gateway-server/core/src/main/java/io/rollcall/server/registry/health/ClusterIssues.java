@@ -155,6 +155,11 @@ public record ClusterIssues(
     private String lastResort(Reason reason, List<Integer> ids) {
         boolean hasDisks = cluster.state().bootstrap().hasDisks();
         if (hasDisks && cluster.health() == Health.DOWN) {
+            Optional<EpochWait> retired =
+                    EpochWait.in(cluster.state(), policy).filter(wait -> wait.kind() == EpochWait.Kind.RETIRED);
+            if (retired.isPresent()) {
+                return retired.get().remedy(namespace, cluster.state().bootstrap());
+            }
             return "do not reset the cluster, which would give up its data; replace a lost machine with an empty one that has the same node ID;"
                     + " Galera needs nothing more; if another server under 'rollcall run' has lost its majority,"
                     + " read 'rollcall volume recover --help', which gives up the writes that the chosen member lacks";
@@ -206,7 +211,7 @@ public record ClusterIssues(
             return "without a heartbeat, that node's lease expires in " + secondsLeft(holder, lastSeen.apply(holder))
                     + " s";
         }
-        if (wait.kind() == EpochWait.Kind.RESET) {
+        if (wait.kind() != EpochWait.Kind.PROBE) {
             return "the wait ends when a member that has the cluster's data returns";
         }
         // This is a lower bound, because only the node knows whether its connection has been interrupted.
