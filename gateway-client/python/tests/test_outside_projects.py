@@ -122,10 +122,12 @@ class OutsideProjectTest(GatewayCase):
 
     def test_python_example_of_the_main_readme(self):
         (self.directory / "join.py").write_text(code_blocks(ROOT / "README.md", "Form a cluster")[-1])
-        command = f"{sys.executable} -u join.py localhost:8090 alpha/node-1"
+        self.shared().administer("", name="readme")
+        token = self.shared().administer("/readme/join-tokens")["token"]
+        command = f"env ROLLCALL_JOIN_TOKEN='{token}' ROLLCALL_CREDENTIALS=enrolled {sys.executable} -u join.py"
         node, lines = self.start_example(command, self.shared().target)
         eventually(lambda: lines == ["bootstrap the cluster\n"], "the node bootstraps")
-        nodes = self.operator(self.shared()).nodes
+        nodes = self.client_of(self.directory / "enrolled", self.shared().target).nodes
         eventually(lambda: not nodes()[0].joining, "the node is ready")
         node.terminate()
         self.assertEqual((0, []), (node.wait(TIMEOUT), nodes()), "the node deregistered")

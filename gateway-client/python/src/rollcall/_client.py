@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
-from . import _arguments
+from . import _arguments, _environment
 from ._calls import (
     GET_LEADER,
     GET_NODES,
@@ -56,6 +56,9 @@ class GatewayClient:
     of each call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that
     time, the next address is tried too.
 
+    Without ``credentials``, the client uses the directory in the environment variable ``ROLLCALL_CREDENTIALS``. If
+    ``ROLLCALL_JOIN_TOKEN`` is set too, the constructor first calls :func:`enroll`, which can block for ``timeout``.
+
     If the directory is enrolled (see :func:`enroll`), the client follows the gateways' addresses unless given targets,
     and a background thread renews the credentials until :meth:`close`. A call with expired credentials waits for their
     renewal. A read-only directory is not renewed, but only reloaded. The constructor repairs a copied or damaged
@@ -81,26 +84,29 @@ class GatewayClient:
         server_name: Optional[str] = None,
         timeout: float = _DEFAULT_CALL_TIMEOUT,
     ) -> None:
-        if credentials is None:
-            raise TypeError("the argument 'credentials' is required")
         timeout = _arguments.seconds("timeout", timeout, 0.1, 300)
         if server_name is not None:
             _arguments.text("server_name", server_name)
         if not (targets is None or isinstance(targets, Iterable)):
             raise _arguments.wrong_type("targets", targets, "host:port, or a list of such addresses")
-        if not isinstance(credentials, NodeCredentials):
-            credentials = NodeCredentials.from_directory(_arguments.path("credentials", credentials))
-        path = credentials._enrolled_directory()
-        enrolled = None if path is None else EnrolledDirectory(path)
         has_explicit_targets = targets is not None
         requested = [targets] if isinstance(targets, str) else () if targets is None else targets
         addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
+        if credentials is None:
+            credentials = _environment.credentials(timeout)
+        elif not isinstance(credentials, NodeCredentials):
+            credentials = NodeCredentials.from_directory(_arguments.path("credentials", credentials))
+        path = credentials._enrolled_directory()
+        enrolled = None if path is None else EnrolledDirectory(path)
         if enrolled is not None:
             repair(enrolled, addresses, timeout)
             if targets is None:
                 addresses = list(dict.fromkeys(EnrollmentState.read(enrolled.require_current()).targets))
         if not addresses:
-            raise ValueError("no target address was given (expected: at least one host:port, or an enrolled directory)")
+            raise ValueError(
+                "no target address was given (expected: at least one host:port, an enrolled directory, or"
+                " ROLLCALL_JOIN_TOKEN with ROLLCALL_CREDENTIALS)"
+            )
         self._connections = Connections(addresses, credentials, server_name)
         self._renewal = None if enrolled is None else Renewal(enrolled, self._connections, has_explicit_targets)
         self._calls = Calls(self._connections, timeout, self._renewal)

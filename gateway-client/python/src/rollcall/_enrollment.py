@@ -31,6 +31,8 @@ _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 _NEEDS_TOKEN = ("not_enrolled", "key_expired")
 # The failures that concern one address, so that another address may succeed.
 _ADDRESS_FAULTS = ("unreachable", "wrong_port", "untrusted_server", "wrong_host_name", "invalid_reply")
+# The gateway's own advice for these refusals is meant for a directory that has been enrolled before.
+_REFUSED_IDS = {"key_in_use": "the join token does not permit that ID", "identity_in_use": "another key has that ID"}
 
 
 def enroll(
@@ -82,6 +84,38 @@ def enroll(
         state = EnrollmentState(token.namespace, identity, (), token.addresses, 0, token.id, pod_token)
         _use_token(files, state, token, machine_name or socket.gethostname(), timeout)
     return NodeCredentials.from_directory(files.path)
+
+
+def enroll_as(node_id: int, join_token: str, directory: Path, timeout: float) -> NodeCredentials:
+    """Like :func:`enroll`, but a new directory requests this id (E1). An enrolled directory keeps its identity."""
+    files, token = EnrolledDirectory(directory.absolute()), JoinToken.parse(join_token)
+    if files.current() is not None or token.secret is None:
+        return enroll(join_token, directory, timeout=timeout)
+    identity = f"node/{_arguments.node_id('node_id', node_id)}"
+    state = EnrollmentState(token.namespace, identity, (), token.addresses, 0, token.id, None)
+    try:
+        _use_token(files, state, token, socket.gethostname(), _arguments.seconds("timeout", timeout))
+    except EnrollmentError as e:
+        if e.reason not in _REFUSED_IDS:
+            raise
+        raise EnrollmentError(
+            f"cannot enroll as node {node_id}, because {_REFUSED_IDS[e.reason]}; use another node ID, or a token from"
+            f" 'rollcall join-token create {token.namespace} --node-id {node_id}', which locks out any previous holder",
+            e.reason,
+        ) from e
+    return NodeCredentials.from_directory(files.path)
+
+
+def require_gateway(token: JoinToken, timeout: float) -> None:
+    """Raises EnrollmentError unless one of the token's addresses serves its CA. Does not use the token."""
+    failures = []
+    for target in token.addresses:
+        try:
+            EnrollmentPort(target, Deadline(_share(timeout, token.addresses), threading.Event())).fetch_ca(token.pin)
+            return
+        except EnrollmentError as e:
+            failures.append(e)
+    raise _combine(failures)
 
 
 def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> NodeCredentials:
@@ -150,13 +184,12 @@ def _is_for_another_gateway(
     is_own_token = token.id is not None and token.id == state.join_token_id
     if is_own_token or pinned_ca(read_certificates(directory.gateway_ca()), token.pin):
         return False
-    for target in token.addresses:
-        try:
-            EnrollmentPort(target, Deadline(_share(timeout, token.addresses), threading.Event())).fetch_ca(token.pin)
-            return True
-        except EnrollmentError as e:
-            _log.info("The join token leads to no gateway: %s", e)
-    return replace
+    try:
+        require_gateway(token, timeout)
+        return True
+    except EnrollmentError as e:
+        _log.info("The join token leads to no gateway: %s", e)
+        return replace
 
 
 def _share(timeout: float, addresses: Collection[str]) -> float:

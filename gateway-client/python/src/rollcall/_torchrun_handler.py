@@ -26,6 +26,7 @@ from torch.distributed.elastic.rendezvous import (
 
 from ._client import GatewayClient
 from ._enrollment import enroll_with_any_id
+from ._environment import join_token
 from ._errors import CredentialsError, GatewayError
 from ._join_token import JoinToken
 from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address
@@ -147,7 +148,7 @@ def _job_of(parameters: RendezvousParameters) -> Job:
 
 def _client_of(parameters: RendezvousParameters, timeout: float) -> GatewayClient:
     credentials = parameters.get("credentials") or os.environ.get("ROLLCALL_CREDENTIALS")
-    if token := os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip():
+    if token := join_token():
         # Hosts often share a home directory. With one key, they would be one node, and would end each other's sessions.
         parent = Path(credentials or Path.home() / ".rollcall" / JoinToken.parse(token).namespace)
         credentials = enroll_with_any_id(token, parent / socket.gethostname(), timeout)

@@ -224,7 +224,10 @@ class NodeSession(_Closing):
 
 
 class GatewayClient(_Closing):
-    """A :class:`rollcall.GatewayClient` whose calls are coroutines. The constructor reads the credential files."""
+    """A :class:`rollcall.GatewayClient` whose calls are coroutines.
+
+    The constructor blocks while it reads the credential files, and while it enrolls with ``ROLLCALL_JOIN_TOKEN``.
+    """
 
     def __init__(
         self,

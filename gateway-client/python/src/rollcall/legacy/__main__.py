@@ -34,7 +34,7 @@ def main() -> int:
 
 def _run(client: GRPCGatewayClient, options: argparse.Namespace) -> int:
     try:
-        ip = options.ip or client._get_client().local_address()
+        ip = options.ip or client._get_client(options.node_id).local_address()
         is_bootstrap, cluster_info = client.discover_cluster(
             options.node_id, ip, options.port, ["raft", "gossip", "test"]
         )

@@ -2,15 +2,18 @@
 
 import functools
 import logging
-import os
 import threading
 import time
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
-from .. import _arguments
+from .. import _arguments, _environment
 from .._client import GatewayClient
-from .._errors import CredentialsError, GatewayError
+from .._credentials import NodeCredentials
+from .._enrollment import require_gateway
+from .._enrollment_state import is_enrolled
+from .._errors import CredentialsError, EnrollmentError, GatewayError
 from .._hosts import join_address
+from .._join_token import JoinToken
 from .._model import Node, Registration
 from .._peer_tls import PeerTls
 from .._session import EligibleSession
@@ -20,7 +23,6 @@ from ..v1 import gateway_pb2 as pb
 from ._leader import LeaderReporter, id_of
 
 _log = logging.getLogger("rollcall.legacy")
-_CREDENTIALS = "ROLLCALL_CREDENTIALS"
 _INTERVAL_BEFORE_REGISTRATION = 30.0
 _MAX_BACKOFF = 10.0
 _this_thread = threading.local()
@@ -92,18 +94,30 @@ class GRPCGatewayClient:
         return join_address(self.gateway_host, self.gateway_port)
 
     def _get_client(self, node_id: Optional[int] = None) -> GatewayClient:
-        """``node_id`` selects the credentials of a new client, if this process runs the gateway."""
+        """``node_id`` selects the credentials of a new client, if it enrolls or this process runs the gateway."""
         node_id = self.node_id if node_id is None else node_id
         with self._lock:
             if self._client is None:
-                directory = self._credentials or _credentials_at(self._target, node_id) or os.environ.get(_CREDENTIALS)
-                if not directory:
-                    raise CredentialsError(
-                        f"no credentials were given; pass credentials=DIR or set {_CREDENTIALS} to a directory with"
-                        " cert.pem, key.pem, ca.pem and token.jwt"
-                    )
+                directory = self._credentials or _credentials_at(self._target, node_id) or self._from_environment(node_id)
                 self._client = GatewayClient(self._target, directory, timeout=self.timeout)
             return self._client
+
+    def _from_environment(self, node_id: Optional[int]) -> NodeCredentials:
+        if node_id is None and self._must_enroll():
+            raise CredentialsError(
+                "this node cannot enroll before its id is known; register it first, or set the attribute node_id"
+            )
+        try:
+            return _environment.credentials(self.timeout, node_id)
+        except EnrollmentError as e:
+            if e.is_transient:  # Legacy nodes wait for a gateway by catching GatewayError.
+                raise GatewayError(str(e), "UNAVAILABLE", reason=e.reason) from e
+            raise
+
+    def _must_enroll(self) -> bool:
+        if self._client or self._credentials or _credentials_at(self._target, self.node_id):
+            return False
+        return bool(_environment.join_token()) and not is_enrolled(_environment.directory())
 
     def _get_node_client(self, node_id: int) -> GatewayClient:
         client = self._get_client(node_id)
@@ -111,13 +125,16 @@ class GRPCGatewayClient:
             self.shutdown()  # A client cannot change its identity, so a new one replaces it.
             client = self._get_client(node_id)
         if client.node_id != node_id:
-            raise ValueError(f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate)")
+            raise ValueError(
+                f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate); give each node its"
+                " own credentials directory, such as an empty ROLLCALL_CREDENTIALS with ROLLCALL_JOIN_TOKEN"
+            )
         return client
 
     def peer_tls(self, node_id: Optional[int] = None) -> PeerTls:
         """See :meth:`rollcall.GatewayClient.peer_tls`. Raises ValueError if ``node_id`` is not this node's id.
 
-        The id is needed only before the registration, and only if a GRPCGatewayServer supplies the credentials.
+        The id is needed only before the registration, and only to enroll or with a GRPCGatewayServer.
         """
         return (self._get_client() if node_id is None else self._get_node_client(node_id)).peer_tls()
 
@@ -145,9 +162,14 @@ class GRPCGatewayClient:
             return None  # The failure has already been logged and passed to on_connection_lost.
 
     def health_check(self) -> Optional[Dict[str, Any]]:
-        health = self._call_or_none("The health check", lambda: self._get_client().health())
-        if health is None:
-            return None
+        """Until the node has enrolled, checks only the enrollment port, and returns the local time and no version."""
+        return self._call_or_none("The health check", self._health)
+
+    def _health(self) -> Dict[str, Any]:
+        if self._must_enroll():
+            require_gateway(JoinToken.parse(_environment.join_token()), self.timeout)
+            return {"status": "healthy", "timestamp": time.time(), "version": ""}
+        health = self._get_client().health()
         return {"status": health.status, "timestamp": health.time.timestamp(), "version": health.version}
 
     def register_node(
@@ -294,7 +316,7 @@ class GRPCGatewayClient:
 
     def is_gateway_available(self) -> bool:
         try:
-            return self._get_client().health().status == "healthy"
+            return bool(self._health()["status"] == "healthy")
         except FAILURES:
             return False
 

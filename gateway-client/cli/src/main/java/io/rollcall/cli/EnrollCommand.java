@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -157,8 +158,8 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     }
 
     private EnrollmentResult enroll(Enrollment enrollment, String token) throws InterruptedException {
-        EnrollmentOptions options =
-                new EnrollmentOptions(Optional.ofNullable(kubernetesToken), Optional.ofNullable(name), shouldReplace);
+        EnrollmentOptions options = new EnrollmentOptions(
+                Optional.ofNullable(kubernetesToken), Optional.ofNullable(name), shouldReplace, OptionalInt.empty());
         while (true) {
             try {
                 return enrollment.enroll(token, options);

@@ -35,7 +35,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "  ROLLCALL_TARGET, ROLLCALL_CREDENTIALS, ROLLCALL_SERVER_NAME   defaults for --target, --credentials and"
                     + " --server-name",
             "  ROLLCALL_ADMIN   default for --admin",
-            "  ROLLCALL_JOIN_TOKEN   the join token of 'run', and the default for that of 'enroll'",
+            "  ROLLCALL_JOIN_TOKEN   the join token of 'run' and 'register', and the default for that of 'enroll'",
             "  https_proxy, no_proxy   the HTTP proxy for all connections, and the hosts that bypass it",
         })
 public final class Main {

@@ -1,24 +1,31 @@
 package io.rollcall.cli;
 
+import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.internal.session.AdvertisedAddress;
+import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.process.StopSignal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "register",
@@ -26,6 +33,7 @@ import picocli.CommandLine.Option;
             "Lists a node until interrupted.",
             "The node never bootstraps or leads a cluster. To form a cluster, use an adapter or a client library.",
             "The certificate determines the node ID. The node deregisters when the command exits.",
+            "Without options for credentials, enrolls ROLLCALL_CREDENTIALS with ROLLCALL_JOIN_TOKEN if that is set.",
             "Waits for an unavailable gateway, and for a wrong clock to be corrected."
         },
         footer = "  rollcall register --credentials alpha/node-1 --address :5000")
@@ -38,8 +46,11 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
     @Option(
             names = "--node-id",
             paramLabel = "ID",
-            description = "Expected node ID. The command fails if the certificate is for a different node.")
+            description = "Node ID to enroll with. The command fails if the certificate is for a different node.")
     private @Nullable Integer nodeId;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     private final CountDownLatch shutdown = new CountDownLatch(1);
     private volatile boolean isTerminated;
@@ -52,6 +63,7 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
 
     private int run() throws InterruptedException {
         output.onWriteError(shutdown::countDown);
+        enroll();
         try (GatewayClient client = gateway.open()) {
             if (nodeId != null && !client.nodeId().equals(OptionalInt.of(nodeId))) {
                 throw new IllegalArgumentException("--node-id is " + nodeId + ", but the certificate "
@@ -64,6 +76,33 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
             }
             shutdown.await();
             return isTerminated ? ExitCode.REFUSED : ExitCode.OK;
+        }
+    }
+
+    private void enroll() throws InterruptedException {
+        String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");
+        ParseResult given = spec.commandLine().getParseResult();
+        if (token.isBlank() || given.hasMatchedOption("--credentials") || given.hasMatchedOption("--cert")) {
+            return;
+        }
+        if (!gateway.hasCredentials()) {
+            throw new IllegalArgumentException("ROLLCALL_JOIN_TOKEN requires a directory in ROLLCALL_CREDENTIALS");
+        }
+        OptionalInt requested = nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId);
+        var options = new EnrollmentOptions(Optional.empty(), Optional.empty(), false, requested);
+        while (true) {
+            try {
+                Enrollment.in(gateway.directory(), gateway.timeout()).enroll(token, options);
+                return;
+            } catch (EnrollmentException e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                output.event("outage", "waiting to enroll: " + e.getMessage());
+                if (shutdown.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -92,7 +92,7 @@ public final class GatewayClient implements AutoCloseable {
 
     /** Returns a new builder. It needs either a join token, or credentials and a gateway address. */
     public static GatewayClientBuilder builder() {
-        return new GatewayClientBuilder();
+        return new GatewayClientBuilder(System::getenv);
     }
 
     /** Returns the namespace that is named in the client's certificate. */

@@ -33,9 +33,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a {@link GatewayClient}. Not thread-safe. */
+/**
+ * Builds a {@link GatewayClient}. Not thread-safe.
+ *
+ * <p>Unless credentials are set, the client uses the directory in the environment variable {@code
+ * ROLLCALL_CREDENTIALS}. If {@code ROLLCALL_JOIN_TOKEN} is set too, it {@linkplain #enroll(String, Path) enrolls} that
+ * directory, and needs no other setting.
+ */
 public final class GatewayClientBuilder {
+    private static final String CREDENTIALS_VARIABLE = "ROLLCALL_CREDENTIALS";
+    private static final String TOKEN_VARIABLE = "ROLLCALL_JOIN_TOKEN";
 
+    private final Function<String, @Nullable String> environment;
+    private OptionalInt requiredNodeId = OptionalInt.empty();
     private List<Target> targets = List.of();
     private @Nullable NodeCredentials credentials;
     private @Nullable JoinRequest joinRequest;
@@ -48,7 +58,9 @@ public final class GatewayClientBuilder {
 
     private record JoinRequest(JoinToken token, Path directory, Optional<Path> kubernetesToken) {}
 
-    GatewayClientBuilder() {}
+    GatewayClientBuilder(Function<String, @Nullable String> environment) {
+        this.environment = environment;
+    }
 
     /**
      * Sets the gateway's address as {@code host:port}. An IPv6 address must be in brackets. The default port is 8090.
@@ -109,6 +121,24 @@ public final class GatewayClientBuilder {
         return this;
     }
 
+    /**
+     * Sets the ID of a node that already has one, such as a legacy node. A new directory requests this ID, which the
+     * join token must permit. {@link #build} throws {@link CredentialsException} if the credentials are another node's.
+     *
+     * @param nodeId 0 or more
+     */
+    public GatewayClientBuilder nodeId(int nodeId) {
+        this.requiredNodeId = checked(nodeId);
+        return this;
+    }
+
+    private static OptionalInt checked(int nodeId) {
+        if (nodeId < 0) {
+            throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: 0 to 2147483647)");
+        }
+        return OptionalInt.of(nodeId);
+    }
+
     /** Sets whether the enrollment replaces credentials from a gateway with another CA, as after a reinstallation. */
     public GatewayClientBuilder replaceCredentials(boolean replace) {
         this.replacesCredentials = replace;
@@ -119,7 +149,8 @@ public final class GatewayClientBuilder {
      * Applies settings from a framework's configuration. A blank value counts as absent.
      *
      * <ul>
-     *   <li>{@code credentials}: the credentials directory. Required.
+     *   <li>{@code credentials}: the credentials directory. If it is absent, {@code ROLLCALL_CREDENTIALS} is required,
+     *       and {@code ROLLCALL_JOIN_TOKEN} is the default for {@code join-token}.
      *   <li>{@code targets}: the gateway addresses, separated by commas. Optional for an enrolled directory.
      *   <li>{@code server-name}: see {@link #serverName}.
      *   <li>{@code join-token} and {@code kubernetes-token-file}: see {@link #enroll(String, Path, Path)}.
@@ -129,16 +160,17 @@ public final class GatewayClientBuilder {
      * @throws IllegalArgumentException if a setting is missing or invalid
      */
     public GatewayClientBuilder settings(Function<String, @Nullable String> settings) {
-        Function<String, Optional<String>> find = name ->
-                Optional.ofNullable(settings.apply(name)).map(String::strip).filter(value -> !value.isEmpty());
-        Path directory = find.apply("credentials")
+        Function<String, Optional<String>> find = name -> nonBlank(settings.apply(name));
+        Optional<String> explicit = find.apply("credentials");
+        Path directory = explicit.or(() -> variable(CREDENTIALS_VARIABLE))
                 .map(Path::of)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "credentials: missing (expected: the directory with the node's Rollcall credentials)"));
+                .orElseThrow(() -> new IllegalArgumentException("credentials: missing (expected: the directory with"
+                        + " the node's Rollcall credentials, here or in " + CREDENTIALS_VARIABLE + ")"));
         find.apply("targets").ifPresent(list -> targets(List.of(list.split("\\s*,\\s*", -1))));
         find.apply("server-name").ifPresent(this::serverName);
         Optional<Path> kubernetesToken = find.apply("kubernetes-token-file").map(Path::of);
-        Optional<String> joinToken = find.apply("join-token");
+        Optional<String> joinToken =
+                find.apply("join-token").or(() -> explicit.isEmpty() ? variable(TOKEN_VARIABLE) : Optional.empty());
         if (joinToken.isEmpty() && kubernetesToken.isPresent()) {
             throw new IllegalArgumentException("join-token: missing (kubernetes-token-file is set, which requires it)");
         }
@@ -148,6 +180,14 @@ public final class GatewayClientBuilder {
         return joinToken.isPresent()
                 ? enroll(joinToken.get(), directory, kubernetesToken)
                 : credentials(NodeCredentials.fromDirectory(directory));
+    }
+
+    private Optional<String> variable(String name) {
+        return nonBlank(environment.apply(name));
+    }
+
+    private static Optional<String> nonBlank(@Nullable String value) {
+        return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
     }
 
     /**
@@ -200,10 +240,7 @@ public final class GatewayClientBuilder {
      * a {@code FakeGateway}. Every target must be a loopback address.
      */
     public GatewayClientBuilder plaintextForTests(int nodeId) {
-        if (nodeId < 0) {
-            throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: 0 to 2147483647)");
-        }
-        this.plaintextNodeId = OptionalInt.of(nodeId);
+        this.plaintextNodeId = checked(nodeId);
         return this;
     }
 
@@ -215,24 +252,42 @@ public final class GatewayClientBuilder {
      *
      * @throws CredentialsException if a file cannot be used
      * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently
-     * @throws IllegalStateException if no credentials were set, or no target for a directory that is not enrolled
+     * @throws IllegalArgumentException if {@code ROLLCALL_JOIN_TOKEN} is used, but is not a join token with a secret
+     * @throws IllegalStateException if there are no credentials, or no target for a directory that is not enrolled
      */
     public GatewayClient build() {
+        if (credentials == null
+                && plaintextNodeId.isEmpty()
+                && variable(CREDENTIALS_VARIABLE).isPresent()) {
+            settings(name -> ""); // Absent settings come from the environment.
+        }
+        GatewayClient client = create();
+        if (requiredNodeId.isPresent() && !requiredNodeId.equals(client.nodeId())) {
+            client.close();
+            throw new CredentialsException("the credentials are not those of node " + requiredNodeId.getAsInt()
+                    + "; give each node its own directory, such as an empty one that it enrolls with a join token");
+        }
+        return client;
+    }
+
+    private GatewayClient create() {
         if (joinRequest != null) {
-            var options = new EnrollmentOptions(joinRequest.kubernetesToken(), machineName, replacesCredentials);
+            var options = new EnrollmentOptions(
+                    joinRequest.kubernetesToken(), machineName, replacesCredentials, requiredNodeId);
             Enrollment.in(joinRequest.directory(), limits.deadline()).enroll(joinRequest.token(), options, targets);
         }
         NodeCredentials files = credentials;
         Optional<EnrollmentDirectory> enrolled = Optional.ofNullable(files).flatMap(EnrollmentDirectory::containing);
         if (targets.isEmpty() && (enrolled.isEmpty() || plaintextNodeId.isPresent())) {
-            throw new IllegalStateException("no target is set (expected: at least one host:port)");
+            throw new IllegalStateException("no target is set (expected: at least one host:port, an enrolled"
+                    + " directory, or " + TOKEN_VARIABLE + " with " + CREDENTIALS_VARIABLE + ")");
         }
         if (plaintextNodeId.isPresent()) {
             return plaintext(plaintextNodeId.getAsInt());
         }
         if (files == null) {
-            throw new IllegalStateException(
-                    "no credentials are set (expected: a certificate, a key, CA certificates and a token)");
+            throw new IllegalStateException("no credentials are set; set them in the builder, or set "
+                    + CREDENTIALS_VARIABLE + " to this node's own directory");
         }
         String server = serverName;
         CallLimits callLimits = limits;

@@ -131,6 +131,28 @@ class CredentialsTest {
     }
 
     @Test
+    void theEnvironment_appliesOnlyWithoutExplicitCredentials() {
+        Map<String, String> withoutToken = Map.of("ROLLCALL_CREDENTIALS", directory + "\n", "ROLLCALL_JOIN_TOKEN", " ");
+        Map<String, String> unusable = Map.of("ROLLCALL_CREDENTIALS", "missing", "ROLLCALL_JOIN_TOKEN", "damaged");
+        for (GatewayClientBuilder builder : List.of(
+                new GatewayClientBuilder(withoutToken::get),
+                new GatewayClientBuilder(withoutToken::get).settings(name -> null),
+                new GatewayClientBuilder(unusable::get).credentials(NodeCredentials.fromDirectory(directory)),
+                new GatewayClientBuilder(unusable::get).settings(Map.of("credentials", directory.toString())::get),
+                new GatewayClientBuilder(unusable::get).plaintextForTests(7))) {
+            try (GatewayClient client = builder.target(gateway.target()).build()) {
+                assertThat(client.nodeId()).hasValue(7);
+            }
+        }
+
+        assertThatThrownBy(new GatewayClientBuilder(unusable::get)::build).hasMessageContaining("join token");
+        assertThatThrownBy(() -> new GatewayClientBuilder(unusable::get).settings(name -> null))
+                .hasMessageContaining("join token");
+        assertThatThrownBy(new GatewayClientBuilder(Map.of("ROLLCALL_JOIN_TOKEN", "a")::get)::build)
+                .hasMessageContaining("ROLLCALL_CREDENTIALS");
+    }
+
+    @Test
     void settings_configureTheClient_andNameTheSettingThatIsMissing() {
         Map<String, String> settings = Map.of(
                 "credentials",

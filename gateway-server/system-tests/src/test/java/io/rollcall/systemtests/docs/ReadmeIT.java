@@ -6,17 +6,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.GatewayClient;
-import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionState;
-import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
-import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
@@ -58,21 +58,21 @@ class ReadmeIT {
                         source.toString());
         assertThat(exitCode).as("compiler exit code").isZero();
 
-        try (InProcessGateway gateway = InProcessGateway.start(dir)) {
-            DevNamespace alpha = gateway.certs().namespace("alpha");
+        try (EnrollingGateway gateway = EnrollingGateway.start(GatewayBuilder.in(dir))) {
+            String token = gateway.token(gateway.newNamespace(), 2).format();
             try (ChildProcess first = ChildProcess.java(
+                    List.of(),
                     dir + ":" + classPath,
                     snippet.group(2),
-                    List.of(gateway.target(), alpha.nodeDirectory(1).toString()))) {
+                    List.of(),
+                    Map.of("ROLLCALL_JOIN_TOKEN", token, "ROLLCALL_CREDENTIALS", dir + "/first"))) {
                 first.awaitLine("bootstrap the cluster");
                 first.awaitLine("node 1 is ready");
                 assertThat(first.terminate()).isNotEqualTo(1);
             }
 
-            try (GatewayClient client = GatewayClient.builder()
-                    .target(gateway.target())
-                    .credentials(NodeCredentials.fromDirectory(alpha.nodeDirectory(2)))
-                    .build()) {
+            try (GatewayClient client =
+                    GatewayClient.builder().enroll(token, dir.resolve("second")).build()) {
                 assertThat(client.nodes().nodes()).isEmpty();
                 ClusterMember second = client.join(NodeDescription.of("10.0.0.8", 5000));
                 await().until(() -> second.state() == SessionState.REGISTERED

@@ -4,13 +4,16 @@ import static io.rollcall.systemtests.interop.ExternalMaven.find;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.GatewayClient;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
-import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
@@ -75,16 +78,19 @@ class ExternalProjectIT {
         String classPath =
                 maven.build(dir.resolve("project"), find(COORDINATES, guide).group(1) + pomElements);
 
-        try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("gateway"));
-                ChildProcess watch = gateway.commandLine(
-                        gateway.certs().namespace("alpha").nodeDirectory(2), "node", "watch", "--json")) {
+        try (EnrollingGateway gateway = EnrollingGateway.start(GatewayBuilder.in(dir.resolve("gateway")))) {
+            runProgram(gateway, classPath, program.group(2));
+        }
+    }
+
+    private void runProgram(EnrollingGateway gateway, String classPath, String main) throws Exception {
+        String token = gateway.token(gateway.newNamespace(), 2).format();
+        Path watcher = dir.resolve("watcher");
+        GatewayClient.builder().enroll(token, watcher).nodeId(2).build().close();
+        Map<String, String> environment = Map.of("ROLLCALL_JOIN_TOKEN", token, "ROLLCALL_CREDENTIALS", dir + "/node");
+        try (ChildProcess watch = gateway.gateway().commandLine(watcher, "node", "watch", "--json")) {
             watch.awaitLine("{\"event\":\"view\"");
-            try (ChildProcess node = ChildProcess.java(
-                    classPath,
-                    program.group(2),
-                    List.of(
-                            gateway.target(),
-                            gateway.certs().namespace("alpha").nodeDirectory(1).toString()))) {
+            try (ChildProcess node = ChildProcess.java(List.of(), classPath, main, List.of(), environment)) {
                 node.awaitLine("node 1 is ready");
                 watch.awaitText("{\"identity\":\"node/1\",\"node_id\":1,\"state\":\"ready\"");
                 node.terminate();

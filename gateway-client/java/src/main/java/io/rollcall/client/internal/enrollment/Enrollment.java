@@ -118,7 +118,9 @@ public final class Enrollment {
     public EnrollmentResult enroll(JoinToken token, EnrollmentOptions options, List<Target> explicit) {
         EnrollmentState state = state().orElse(null);
         if (state == null) {
-            return useToken(token, options, Optional.empty());
+            return options.nodeId().isPresent() && token.secret().isPresent()
+                    ? enrollAs(options.nodeId().getAsInt(), token, options)
+                    : useToken(token, options, Optional.empty());
         }
         String enrolled = "is enrolled as " + state.identity() + " of namespace " + state.namespace();
         // A directory keeps its key, and another namespace would not know that the key was revoked.
@@ -139,6 +141,24 @@ public final class Enrollment {
                     + " reinstallation; to replace the credentials, run 'rollcall enroll --replace' with this token");
         }
         return useToken(token, options, Optional.of(state.identity()));
+    }
+
+    private EnrollmentResult enrollAs(int nodeId, JoinToken token, EnrollmentOptions options) {
+        try {
+            return useToken(token, options, Optional.of("node/" + nodeId));
+        } catch (EnrollmentException e) {
+            // The gateway's own advice for these refusals is meant for a directory that has been enrolled before.
+            String cause =
+                    switch (e.reason()) {
+                        case "key_in_use" -> "the join token does not permit that ID";
+                        case "identity_in_use" -> "another key has that ID";
+                        default -> throw e;
+                    };
+            String message = "cannot enroll as node " + nodeId + ", because " + cause + "; use another node ID, or a"
+                    + " token from 'rollcall join-token create " + token.namespace() + " --node-id " + nodeId
+                    + "', which locks out any previous holder";
+            throw new EnrollmentException(e.reason(), false, message, e);
+        }
     }
 
     /** An unknown pin is not enough, because an old token that pins a retired CA must not prevent a restart. */

@@ -3,6 +3,7 @@ package io.rollcall.client.internal.enrollment;
 import io.rollcall.join.MachineName;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The options of an enrollment.
@@ -11,9 +12,12 @@ import java.util.Optional;
  *     namespace's join token for pods, which has no secret.
  * @param name the unverified label that the gateway stores if the join token is used, or empty for the host name
  * @param replace whether to replace credentials from a gateway with another CA, as after a reinstallation
+ * @param nodeId the ID that a new directory requests (E1), or empty to accept any
  */
-public record EnrollmentOptions(Optional<Path> kubernetesToken, Optional<String> name, boolean replace) {
-    public static final EnrollmentOptions DEFAULT = new EnrollmentOptions(Optional.empty(), Optional.empty(), false);
+public record EnrollmentOptions(
+        Optional<Path> kubernetesToken, Optional<String> name, boolean replace, OptionalInt nodeId) {
+    public static final EnrollmentOptions DEFAULT =
+            new EnrollmentOptions(Optional.empty(), Optional.empty(), false, OptionalInt.empty());
 
     /** @throws IllegalArgumentException if the name does not have the form of a host name */
     public EnrollmentOptions {

@@ -1,0 +1,34 @@
+"""Obtains the credentials of a client that was given none from environment variables."""
+
+import os
+from pathlib import Path
+from typing import Optional
+
+from . import _arguments
+from ._credentials import NodeCredentials
+from ._enrollment import enroll, enroll_as
+from ._errors import CredentialsError
+
+
+def join_token() -> str:
+    """Returns an empty string if there is none."""
+    return os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip()
+
+
+def directory() -> Path:
+    """Raises CredentialsError if there is none."""
+    value = os.environ.get("ROLLCALL_CREDENTIALS", "").strip()
+    if not value:
+        raise CredentialsError(
+            "no credentials were given; pass credentials=DIR, or set ROLLCALL_CREDENTIALS to this node's own directory,"
+            " which the client enrolls if ROLLCALL_JOIN_TOKEN is set"
+        )
+    return _arguments.path("ROLLCALL_CREDENTIALS", value)
+
+
+def credentials(timeout: float, node_id: Optional[int] = None) -> NodeCredentials:
+    """Enrolls the directory first if there is a join token. A new directory requests ``node_id``, unless it is None."""
+    path, token = directory(), join_token()
+    if not token:
+        return NodeCredentials.from_directory(path)
+    return enroll(token, path, timeout=timeout) if node_id is None else enroll_as(node_id, token, path, timeout)
