@@ -457,6 +457,14 @@ class GatewayCase(unittest.TestCase):
         self.addCleanup(gateway.kill)
         return gateway
 
+    def use_when_empty(self) -> None:
+        """Changes the policy of this test's namespace, and waits until ``self.gateway`` has applied it."""
+        config, section = self.files.certs / "gateway.yaml", f"  {self.namespace}:\n"
+        config.write_text(config.read_text().replace(section, f"{section}    bootstrap-policy: when-empty\n"))
+        self.gateway.reload()
+        calls = self.operator(self.gateway)._calls
+        eventually(lambda: calls.call(GET_STATS, pb.GetStatsRequest()).bootstrap_policy == "when-empty", "the reload")
+
     def relay(self, gateway: Gateway) -> Relay:
         relay = Relay(gateway.port)
         self.addCleanup(relay.close)

@@ -17,7 +17,7 @@ from unittest import mock
 
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
 from rollcall import EpochEndedError, EpochFile, GatewayError, LeaderConflict, SessionState, aio
-from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
+from rollcall._calls import REPORT_READY, UPDATE_LEADER
 from rollcall._session_loop import SessionLoop
 from rollcall._start_finder import find_start
 from rollcall.v1 import gateway_pb2 as pb
@@ -110,13 +110,6 @@ class MemberTest(GatewayCase):
         notifier = member._loop.notifier
         for _ in range(count):
             eventually(lambda before=notifier.last_response_at: notifier.last_response_at != before, "a heartbeat")
-
-    def use_when_empty(self):
-        config, section = self.files.certs / "gateway.yaml", f"  {self.namespace}:\n"
-        config.write_text(config.read_text().replace(section, f"{section}    bootstrap-policy: when-empty\n"))
-        self.gateway.reload()
-        calls = self.operator(self.gateway)._calls
-        eventually(lambda: calls.call(GET_STATS, pb.GetStatsRequest()).bootstrap_policy == "when-empty", "the reload")
 
     def spawn(self, *command):
         process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)

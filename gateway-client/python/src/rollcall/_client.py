@@ -173,10 +173,12 @@ class GatewayClient:
         metadata: Optional[Mapping[str, str]] = None,
         listener: Optional[SessionListener] = None,
         timeout: float = _DEFAULT_REGISTER_TIMEOUT,
+        member_of_epoch: int = 0,
     ) -> EligibleSession:
         """Like :meth:`register`, but the node can receive the bootstrap grant and report a leader."""
         description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible=True)
-        return EligibleSession(self._calls, self._register(description, listener, timeout, threading.Event())._loop)
+        session = self._register(description, listener, timeout, threading.Event(), member_of_epoch)
+        return EligibleSession(self._calls, session._loop)
 
     def _register(
         self,
@@ -184,6 +186,7 @@ class GatewayClient:
         listener: Optional[SessionListener],
         timeout: float,
         canceled: threading.Event,
+        member_of_epoch: int = 0,
     ) -> NodeSession:
         """Stops retrying when ``canceled`` is set, as if the timeout had elapsed."""
         self._connections.require_own_process()
@@ -194,6 +197,7 @@ class GatewayClient:
             checked_listener(listener),
             on_end=lambda: self._forget(loop),
         )
+        loop.member_of_epoch = member_of_epoch
         loop.start(_arguments.seconds("timeout", timeout), canceled)
         self._adopt(loop)
         return NodeSession(self._calls, loop)

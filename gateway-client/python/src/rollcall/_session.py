@@ -4,7 +4,7 @@ from datetime import datetime
 from typing import Mapping, Optional, Sequence, Tuple
 
 from . import _arguments
-from ._calls import UPDATE_LEADER, Calls
+from ._calls import REPORT_READY, UPDATE_LEADER, Calls
 from ._model import LeaderReport, Registration, Revision, leader_id_of
 from ._session_events import SessionState
 from ._session_loop import SessionLoop
@@ -117,6 +117,13 @@ class EligibleSession(NodeSession):
         After a transient failure, the session keeps the new details for its next registration or update.
         """
         return self._loop.update_now(address, capabilities, metadata)
+
+    def report_unready(self, timeout: float) -> None:
+        """Takes back a member's ready report (B9), also after ``_abandon()``. Raises GatewayError."""
+        request = pb.ReportReadyRequest(
+            node_id=self.node_id, incarnation=self._loop.incarnation, epoch=self._loop.member_of_epoch, unready=True
+        )
+        self._calls.call(REPORT_READY, request, timeout)
 
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
         """Reports the leader to the gateway, optionally with the leader's Raft term. Raises GatewayError.

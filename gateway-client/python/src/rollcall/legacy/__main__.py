@@ -35,9 +35,12 @@ def main() -> int:
 def _run(client: GRPCGatewayClient, options: argparse.Namespace) -> int:
     try:
         ip = options.ip or client._get_client(options.node_id).local_address()
-        is_bootstrap, cluster_info = client.discover_cluster(
-            options.node_id, ip, options.port, ["raft", "gossip", "test"]
-        )
+        while True:
+            is_bootstrap, cluster_info = client.discover_cluster(
+                options.node_id, ip, options.port, ["raft", "gossip", "test"]
+            )
+            if not client._is_waiting:
+                break
     except FAILURES as e:
         print(f"node {options.node_id} could not register: {e}", file=sys.stderr)
         return 1

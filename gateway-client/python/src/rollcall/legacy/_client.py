@@ -1,5 +1,6 @@
 """Implements the legacy client class on top of :class:`rollcall.GatewayClient`."""
 
+import dataclasses
 import functools
 import logging
 import threading
@@ -11,24 +12,26 @@ from .._client import GatewayClient
 from .._credentials import NodeCredentials
 from .._enrollment import require_gateway
 from .._enrollment_state import is_enrolled
-from .._errors import CredentialsError, EnrollmentError, GatewayError
+from .._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
 from .._hosts import join_address
 from .._join_token import JoinToken
-from .._model import Node, Registration
+from .._model import Node, NodeStatus, Registration
 from .._peer_tls import PeerTls
 from .._session import EligibleSession
 from .._session_events import SessionListener
 from ..testing import _credentials_at
 from ..v1 import gateway_pb2 as pb
+from ._join import LegacyJoin
 from ._leader import LeaderReporter, id_of
 
 _log = logging.getLogger("rollcall.legacy")
 _INTERVAL_BEFORE_REGISTRATION = 30.0
 _MAX_BACKOFF = 10.0
+_SHUTDOWN_TIMEOUT = 3.0
 _this_thread = threading.local()
 
 T = TypeVar("T")
-FAILURES = (GatewayError, CredentialsError, ValueError, TypeError, RuntimeError)
+FAILURES = (GatewayError, CredentialsError, EpochEndedError, ValueError, TypeError, RuntimeError)
 
 
 class GRPCGatewayClient:
@@ -39,6 +42,10 @@ class GRPCGatewayClient:
 
     The client confirms a bootstrap grant immediately. If the node has lost its lease as the leader, the client reports
     it again, unless the client has seen another leader or epoch in the meantime.
+
+    Under the bootstrap policy ``when-empty``, a new client can start the next cluster (B4). Its registration waits up
+    to ``timeout`` seconds for the grant or a ready peer. If it returns neither, repeat it, or call :meth:`shutdown`.
+    A client that has bootstrapped or joined belongs to that cluster, so each run needs a new client.
     """
 
     def __init__(
@@ -67,6 +74,8 @@ class GRPCGatewayClient:
         self._session: Optional[EligibleSession] = None
         self._reporter: Optional[LeaderReporter] = None
         self._interval: Optional[float] = None
+        self._join: Optional[LegacyJoin] = None  # None unless the node began to join under when-empty.
+        self._join_lock = threading.Lock()  # Held while a call waits for the join.
 
     @property
     def last_heartbeat(self) -> float:
@@ -98,7 +107,9 @@ class GRPCGatewayClient:
         node_id = self.node_id if node_id is None else node_id
         with self._lock:
             if self._client is None:
-                directory = self._credentials or _credentials_at(self._target, node_id) or self._from_environment(node_id)
+                directory = (
+                    self._credentials or _credentials_at(self._target, node_id) or self._from_environment(node_id)
+                )
                 self._client = GatewayClient(self._target, directory, timeout=self.timeout)
             return self._client
 
@@ -198,7 +209,7 @@ class GRPCGatewayClient:
         ``cluster_info`` has the keys ``nodes`` (a list of the other nodes), ``leader`` and ``registry_version``.
         """
         result = self._register(node_id, ip_address, port, capabilities, metadata or {})
-        return result["is_bootstrap"], {key: result[key] for key in ("nodes", "leader", "registry_version")}
+        return result["is_bootstrap"], cluster_info_of(result)
 
     def _register(
         self, node_id: int, ip_address: str, port: int, capabilities: List[str], metadata: Dict[str, Any]
@@ -215,15 +226,7 @@ class GRPCGatewayClient:
         self.node_id = node_id
         self.is_registered = True
         self.heartbeat_running = True
-        result: Dict[str, Any] = {
-            "status": "registered" if registration._is_new else "updated",
-            "node_id": registration.node_id,
-            "is_bootstrap": registration.is_bootstrap,
-            "registry_version": _version(registration.revision.number),
-            "message": registration._message,
-            "nodes": [_node(node) for node in registration.members],
-            "leader": _node_or_none(registration.leader),
-        }
+        result = result_of(registration)
         # The keys of `result` match the field names of RegisterNodeResponse, so they can be keyword arguments.
         _notify(self.on_registration_success, pb.RegisterNodeResponse(**result))
         return result
@@ -234,14 +237,8 @@ class GRPCGatewayClient:
         client = self._get_node_client(node_id)
         session, reporter = self._session, self._reporter
         if session is None or reporter is None or session.state.is_terminal:
-            reporter = LeaderReporter(client)
-            listener = _LegacyListener(self, reporter)
-            session = client._register_eligible(*address, capabilities, metadata, listener=listener, timeout=0)
-            if self._interval is not None:
-                session._heartbeat_interval = self._interval
+            session, reporter = self._open_session(client, address, capabilities, metadata)
             registration = session.registration
-            reporter.start(session)
-            self._session, self._reporter = session, reporter
         else:
             try:
                 registration = session.update_now(address, capabilities, metadata)
@@ -250,25 +247,110 @@ class GRPCGatewayClient:
                     session.update()  # The call may have been applied, so make its outcome certain.
                 raise
             reporter.observe(registration.revision, id_of(registration.leader), registration.term)
+        if self._join is not None:
+            with self._join_lock:
+                return self._complete_join(self._join) or self._for_application(registration)
         reporter.confirm_grant()
         return registration
 
+    def _open_session(
+        self, client: GatewayClient, address: Tuple[str, int], capabilities: List[str], metadata: Dict[str, str]
+    ) -> Tuple[EligibleSession, LeaderReporter]:
+        self.stop_heartbeat()  # This ends the remaining threads of the previous session.
+        reporter = LeaderReporter(client)
+        listener = _LegacyListener(self, reporter)
+        # A node that has joined may still run its cluster, so it never requests another epoch (B4).
+        is_new = self._session is None or self._is_waiting
+        if is_new and client.stats().bootstrap_policy == "when-empty":
+            member = client.join(*address, capabilities=capabilities, metadata=metadata, listener=listener)
+            self._join = LegacyJoin(member, self.timeout)
+            session = EligibleSession(client._calls, member._loop)
+        else:
+            epoch = self._joined.epoch if self._joined else 0
+            session = client._register_eligible(*address, capabilities, metadata, listener, 0, epoch)
+            if is_new:
+                self._join = None
+            reporter.start(session)
+            _explain_missing_grant(session.registration, client.namespace, is_new)
+        if self._interval is not None:
+            session._heartbeat_interval = self._interval
+        self._session, self._reporter = session, reporter
+        return session, reporter
+
+    @property
+    def _joined(self) -> Optional[Registration]:
+        return None if self._join is None else self._join.result
+
+    @property
+    def _is_waiting(self) -> bool:
+        return self._join is not None and self._join.result is None
+
+    def _complete_join(self, join: LegacyJoin) -> Optional[Registration]:
+        """Returns None unless the node becomes ready in this call. The caller must hold ``_join_lock``."""
+        session, reporter = self._session, self._reporter
+        if join.result is not None or session is None or reporter is None:
+            return None
+        deadline = time.monotonic() + self.timeout
+        try:
+            registration = join.wait_until_ready(deadline)
+        except TimeoutError as e:
+            _log.warning("The registration returns neither a grant nor a peer, so repeat it: %s", e)
+            return None
+        reporter.on_ready(registration)
+        reporter.start(session)
+        return dataclasses.replace(registration, leader=join.wait_for_leader(deadline))
+
+    def _poll_join(self, is_bootstrap: bool) -> None:
+        """Completes a join of the given kind, for a node that polls instead of repeating its registration."""
+        if self._join is None or not self._join_lock.acquire(blocking=False):
+            return
+        try:
+            start = self._join.peek()
+            if start is not None and start.is_bootstrap == is_bootstrap:
+                self._complete_join(self._join)
+        except FAILURES as e:
+            _log.warning("The join failed: %s", e)
+        finally:
+            self._join_lock.release()
+
+    def _for_application(self, reply: Registration) -> Registration:
+        """Hides a grant until the node is ready, and then repeats it for the rest of the session (B1)."""
+        joined = self._joined
+        return dataclasses.replace(
+            reply,
+            is_bootstrap=joined is not None and joined.is_bootstrap and joined.incarnation == reply.incarnation,
+            members=tuple(filter(self._is_visible, reply.members)),
+            leader=reply.leader if self._is_visible(reply.leader) else None,
+        )
+
+    def _is_visible(self, node: Optional[Node]) -> bool:
+        """Under when-empty, a node sees only its own cluster, because joining nodes may be waiting for another one."""
+        if self._join is None or node is None or node.id == self.node_id:
+            return True
+        return self._joined is not None and node.epoch == self._joined.epoch and not node.joining
+
     def get_nodes(self, exclude_self: bool = True) -> Optional[List[Dict[str, Any]]]:
+        self._poll_join(is_bootstrap=False)
         nodes = self._call_or_none("Listing the nodes", lambda: self._get_client().nodes())
         if nodes is None:
             return None
-        return [_node(node) for node in nodes if not (exclude_self and node.id == self.node_id)]
+        return [
+            _node(node) for node in filter(self._is_visible, nodes) if not (exclude_self and node.id == self.node_id)
+        ]
 
     def get_leader(self) -> Optional[Dict[str, Any]]:
+        self._poll_join(is_bootstrap=False)
         leadership = self._call_or_none("Getting the leader", lambda: self._get_client().leader())
         if leadership is not None and self._reporter is not None:
             self._reporter.observe(leadership.revision, id_of(leadership.leader), leadership.term)
-        return None if leadership is None else _node_or_none(leadership.leader)
+        return (
+            None if leadership is None or not self._is_visible(leadership.leader) else _node_or_none(leadership.leader)
+        )
 
     def update_leader(self, leader_id: int) -> bool:
         reporter = self._reporter
-        if reporter is None:
-            _log.warning("Cannot report the leader, because this node is not registered")
+        if reporter is None or self._is_waiting:
+            _log.warning("Cannot report the leader, because this node has not joined a cluster")
             return False
         return bool(self._call_or_none("Reporting the leader", functools.partial(reporter.report, leader_id)))
 
@@ -327,10 +409,23 @@ class GRPCGatewayClient:
             self._session._abandon()
         if self._reporter is not None:
             self._reporter.close()
+        if self._join is not None:
+            self._join.member.close()
 
     def shutdown(self) -> None:
-        """Stops the heartbeats and closes the connection. The node stays registered until its lease expires."""
+        """Stops the heartbeats and closes the connection. The node stays registered until its lease expires.
+
+        Under ``when-empty``, it is no longer offered to joining nodes, and a node that is still waiting is removed.
+        """
+        if self._join is not None and self._is_waiting:
+            self._join.member.close()  # Otherwise, the node could hold the grant until its lease expires.
         self.stop_heartbeat()
+        if self._joined is not None and self._session is not None and self.is_registered:
+            try:
+                # The next run may begin within the lease, and must not join this node.
+                self._session.report_unready(min(self.timeout, _SHUTDOWN_TIMEOUT))
+            except FAILURES as e:
+                _log.info("Node %s could not report that it has stopped: %s", self.node_id, e)
         self.is_registered = False
         with self._lock:
             client, self._client = self._client, None
@@ -364,11 +459,29 @@ class _LegacyListener(SessionListener):
     def evicted(self) -> None:
         self._on_session_end("this node was removed from the gateway's registry")
 
+    def epoch_ended(self) -> None:
+        self._on_session_end("this node's cluster has been replaced; leave it, and create a new client")
+
     def _on_session_end(self, cause: str) -> None:
         self._owner.is_registered = False
         self._owner.heartbeat_running = False
         self._reporter.close()
         _notify(self._owner.on_heartbeat_failure, cause)
+
+
+def _explain_missing_grant(registration: Registration, namespace: str, is_new: bool) -> None:
+    """The listed peers may themselves be waiting, so only a leader shows that the cluster is running."""
+    if registration.is_bootstrap or (registration.leader and registration.leader.status is NodeStatus.ACTIVE):
+        return
+    once = "the namespace has had a cluster, and its bootstrap policy is once"
+    _log.warning(
+        "Node %s finds no leader, and does not bootstrap because %s. If the cluster is gone for good, stop all nodes"
+        " and run 'rollcall cluster reset %s --force --reason TEXT'. Under the policy when-empty, new objects replace a"
+        " cluster that keeps its state only in memory",
+        registration.node_id,
+        once if is_new else "this object has joined a cluster before",
+        namespace,
+    )
 
 
 def _notify(callback: Optional[Callable[[T], None]], argument: T) -> None:
@@ -385,6 +498,22 @@ def _notify(callback: Optional[Callable[[T], None]], argument: T) -> None:
             _log.exception("A callback raised an exception, which the client ignores")
         finally:
             _this_thread.callbacks = running
+
+
+def result_of(registration: Registration) -> Dict[str, Any]:
+    return {
+        "status": "registered" if registration._is_new else "updated",
+        "node_id": registration.node_id,
+        "is_bootstrap": registration.is_bootstrap,
+        "registry_version": _version(registration.revision.number),
+        "message": registration._message,
+        "nodes": [_node(node) for node in registration.members],
+        "leader": _node_or_none(registration.leader),
+    }
+
+
+def cluster_info_of(result: Dict[str, Any]) -> Dict[str, Any]:
+    return {key: result[key] for key in ("nodes", "leader", "registry_version")}
 
 
 def _node(node: Node) -> Dict[str, Any]:

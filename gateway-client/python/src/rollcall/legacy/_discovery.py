@@ -2,7 +2,7 @@
 
 from typing import Any, Callable, Dict, List, Optional
 
-from ._client import FAILURES, GRPCGatewayClient
+from ._client import FAILURES, GRPCGatewayClient, cluster_info_of, result_of
 
 
 class GatewayDiscoveryInterface:
@@ -39,6 +39,8 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
     # These defaults are class attributes, because a node class does not have to call the mixin's constructor.
     gateway_client: Optional[GRPCGatewayClient] = None
     discovery_info: Optional[Dict[str, Any]] = None
+    _last_gateway_client: Optional[GRPCGatewayClient] = None
+    _is_discovery_pending = False
 
     def initialize_gateway_discovery(
         self,
@@ -53,9 +55,20 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
         on_registration_failure: Optional[Callable[[str], None]] = None,
         credentials: Optional[str] = None,
     ) -> bool:
-        if self.gateway_client is not None:
-            self.gateway_client.shutdown()
-        client = GRPCGatewayClient(gateway_host, gateway_port, credentials=credentials)
+        # Under when-empty, a new client would restart a node's wait, or request an epoch for a member (B4).
+        client = self._last_gateway_client
+        if (
+            client is None
+            or client._join is None
+            or (client.gateway_host, client.gateway_port, client.node_id, client._credentials)
+            != (gateway_host, gateway_port, node_id, credentials)
+        ):
+            if self.gateway_client is not None:
+                self.gateway_client.shutdown()
+            client = self._last_gateway_client = GRPCGatewayClient(gateway_host, gateway_port, credentials=credentials)
+        elif not client._is_waiting:
+            client.stop_heartbeat()  # The same session would repeat its grant.
+        self._is_discovery_pending = client._joined is None
         client.on_registration_success = on_registration_success
         client.on_registration_failure = on_registration_failure
         self.gateway_client = client
@@ -70,7 +83,16 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
             }
             return False
         self.discovery_info = {"is_bootstrap": is_bootstrap, "cluster_info": cluster_info, "gateway_available": True}
+        self._is_discovery_pending = client._is_waiting
         return True
+
+    def _refresh_discovery_info(self) -> None:
+        """Records the result of a wait that has outlasted the initialization."""
+        joined = self.gateway_client._joined if self.gateway_client else None
+        if self._is_discovery_pending and joined is not None:
+            self._is_discovery_pending = False
+            info = cluster_info_of(result_of(joined))
+            self.discovery_info = {"is_bootstrap": joined.is_bootstrap, "cluster_info": info, "gateway_available": True}
 
     def register_with_gateway(
         self,
@@ -82,7 +104,9 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
     ) -> bool:
         if self.gateway_client is None:
             return False
-        return self.gateway_client.register_node(node_id, ip_address, port, capabilities, metadata) is not None
+        result = self.gateway_client.register_node(node_id, ip_address, port, capabilities, metadata)
+        self._refresh_discovery_info()
+        return result is not None
 
     def get_cluster_nodes(self) -> List[Dict[str, Any]]:
         return (self.gateway_client and self.gateway_client.get_nodes()) or []
@@ -91,12 +115,16 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
         return self.gateway_client.get_leader() if self.gateway_client else None
 
     def is_bootstrap_node(self) -> bool:
+        if self.gateway_client is not None:
+            self.gateway_client._poll_join(is_bootstrap=True)
+        self._refresh_discovery_info()
         return bool(self.discovery_info and self.discovery_info["is_bootstrap"])
 
     def update_gateway_leader(self, leader_id: int) -> bool:
         return self.gateway_client is not None and self.gateway_client.update_leader(leader_id)
 
     def get_discovery_info(self) -> Dict[str, Any]:
+        self._refresh_discovery_info()
         return self.discovery_info or {}
 
     def shutdown_gateway_discovery(self) -> None:

@@ -64,6 +64,12 @@ class LeaderReporter:
             self.observe(registration.revision, id_of(registration.leader), registration.term)
         self._worker.wake()
 
+    def on_ready(self, registration: Registration) -> None:
+        """Replaces the claim from a joining node's registrations, whose grant may have become void."""
+        with self._lock:
+            self._claim = _Claim(registration.revision, None) if registration.is_bootstrap else None
+        self._worker.wake()
+
     def confirm_grant(self) -> None:
         """Blocks for one attempt if a grant is unconfirmed. After a failure, the worker keeps trying."""
         claim = self._claim

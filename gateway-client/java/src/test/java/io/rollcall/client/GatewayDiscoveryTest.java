@@ -60,6 +60,22 @@ class GatewayDiscoveryTest {
     }
 
     @Test
+    void b4_underOnce_aNodeOnlyLogsWhyNobodyBootstraps() {
+        try (ClientLog log = new ClientLog()) {
+            node.joinCluster(NodeDescription.of("10.0.0.7", 5000)).close();
+            RaftNode next = new RaftNode(client);
+            next.joinCluster(NodeDescription.of("10.0.0.7", 5000));
+
+            assertThat(next.isBootstrapNode()).isFalse();
+            assertThat(log.messages)
+                    .filteredOn(message -> message.contains("does not bootstrap"))
+                    .singleElement()
+                    .asString()
+                    .contains("policy is once", "cluster reset test", "when-empty");
+        }
+    }
+
+    @Test
     void aNodeThatHasNotJoined_isNotTheBootstrapNode_andCannotReportALeader() {
         assertThat(node.isBootstrapNode()).isFalse();
         assertThatThrownBy(() -> node.reportLeader(7, OptionalLong.empty()))

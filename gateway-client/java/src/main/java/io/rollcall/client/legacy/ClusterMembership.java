@@ -1,22 +1,43 @@
 package io.rollcall.client.legacy;
 
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.NodeStatus;
+import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.client.internal.connection.ClientContext;
 import io.rollcall.client.internal.connection.GatewayChannel;
+import io.rollcall.client.internal.session.LegacyJoin;
 import io.rollcall.client.internal.session.LegacySession;
 import io.rollcall.client.internal.session.RegisteredSession;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds the state that the {@link GatewayDiscovery} mixin needs: the node's client and, after the node has joined, the
  * node's session. Thread-safe.
  */
 public final class ClusterMembership {
+    private static final Logger log = LoggerFactory.getLogger(ClusterMembership.class);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
     private final GatewayClient client;
+    private final Duration timeout;
     private @Nullable DiscoverySession session;
+
+    /** A node that has joined may still run its cluster, so it never requests another epoch (B4). */
+    private boolean hasJoined;
+
+    /** Null unless the node began to join under {@code when-empty}. */
+    private volatile @Nullable LegacyJoin readyStep;
 
     /**
      * Creates the state for a node that has not joined yet.
@@ -24,22 +45,95 @@ public final class ClusterMembership {
      * @param client the client to use. It stays open when the node leaves, so the caller must close it.
      */
     public ClusterMembership(GatewayClient client) {
+        this(client, RegisteredSession.DEFAULT_TIMEOUT);
+    }
+
+    ClusterMembership(GatewayClient client, Duration timeout) {
         this.client = client;
+        this.timeout = timeout;
     }
 
     synchronized DiscoverySession join(NodeDescription description, SessionListener listener) {
         if (session != null && !session.state().isTerminal()) {
             throw new IllegalStateException("node " + session.nodeId() + " has already joined the cluster");
         }
-        session = RegisteredSession.register(
-                GatewayChannel.contextOf(client.channel()),
-                description,
+        ClientContext context = GatewayChannel.contextOf(client.channel());
+        context.requireNodeId();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        boolean isNew = !hasJoined && description.leaderEligible() && description.memberOfEpoch() == 0;
+        LegacyJoin step = readyStep;
+        if (isNew && (step == null || !step.resume(description, listener))) {
+            step = readPolicy(deadline).equals("when-empty") ? new LegacyJoin(client, description, listener) : null;
+            readyStep = step;
+        }
+        Duration left = Duration.ofNanos(deadline - System.nanoTime());
+        DiscoverySession joined =
+                isNew && step != null ? step.await(left) : register(context, description, listener, left);
+        session = joined;
+        hasJoined = true;
+        return joined;
+    }
+
+    private String readPolicy(long deadline) {
+        Backoff backoff = new Backoff(new SecureRandom());
+        while (true) {
+            try {
+                return client.stats().bootstrapPolicy();
+            } catch (GatewayException e) {
+                Duration pause = backoff.next(e, MAX_BACKOFF);
+                if (!e.isTransient() || pause.toNanos() >= deadline - System.nanoTime()) {
+                    throw e;
+                }
+                log.info("Cannot read the bootstrap policy; retrying in {} ms: {}", pause.toMillis(), e.getMessage());
+                try {
+                    Thread.sleep(pause.toMillis());
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Registers without the ready step. A node that has passed that step returns as a member of its epoch (B7). */
+    private DiscoverySession register(
+            ClientContext context, NodeDescription description, SessionListener listener, Duration limit) {
+        Optional.ofNullable(readyStep).ifPresent(LegacyJoin::close);
+        LegacyJoin passed = hasJoined ? readyStep : null;
+        readyStep = passed;
+        DiscoverySession registered = RegisteredSession.register(
+                context,
+                passed == null ? description : description.memberOfEpoch(passed.epoch()),
                 listener,
-                RegisteredSession.DEFAULT_TIMEOUT,
+                limit,
                 new SystemScheduler(),
                 new SecureRandom(),
-                (calls, loop) -> new LegacySession(calls, loop, new SystemScheduler()));
-        return session;
+                (calls, loop) -> new LegacySession(calls, loop, new SystemScheduler(), passed));
+        if (description.leaderEligible() && description.memberOfEpoch() == 0) {
+            explainMissingGrant(registered.registration());
+        }
+        return registered;
+    }
+
+    /** The listed peers may themselves be waiting, so only a leader shows that the cluster is running. */
+    private void explainMissingGrant(Registration registration) {
+        if (!registration.bootstrap()
+                && registration.leader().map(Node::status).orElse(NodeStatus.FAILED) != NodeStatus.ACTIVE) {
+            log.warn(
+                    "Node {} finds no leader, and does not bootstrap because {}. If the cluster is gone for good, stop"
+                            + " all nodes and run 'rollcall cluster reset {} --force --reason TEXT'. Under the policy"
+                            + " when-empty, new objects replace a cluster that keeps its state only in memory",
+                    registration.nodeId(),
+                    hasJoined
+                            ? "this object has joined a cluster before"
+                            : "the namespace has had a cluster, and its bootstrap policy is once",
+                    client.namespace());
+        }
+    }
+
+    boolean isVisible(Node node) {
+        LegacyJoin step = readyStep;
+        return step == null || step.isVisible(node);
     }
 
     GatewayClient client() {
@@ -59,12 +153,16 @@ public final class ClusterMembership {
 
     void leave() {
         DiscoverySession current;
+        LegacyJoin step;
         synchronized (this) {
             current = session;
+            step = readyStep;
             session = null;
         }
         if (current != null) {
             current.close();
+        } else if (step != null) {
+            step.close();
         }
     }
 }

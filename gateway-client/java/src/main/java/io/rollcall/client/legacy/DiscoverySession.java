@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 /**
  * The session of a {@link GatewayDiscovery} node. As in the legacy protocol, the node can receive the bootstrap grant,
- * and has no ready step (B6). Only Rollcall implements this interface, which may gain methods.
+ * and does not report ready itself (B6). Only Rollcall implements this interface, which may gain methods.
  * All methods are thread-safe.
  */
 public interface DiscoverySession extends NodeSession {

@@ -32,8 +32,9 @@ import java.util.OptionalLong;
  * }</pre>
  *
  * <p>The bootstrap node confirms its grant as soon as it has registered (B3), so that a pause cannot lead to a second
- * cluster. If that node is lost before another one has joined, an operator must reset the namespace. New code should
- * use {@link GatewayClient#join}.
+ * cluster. Under the bootstrap policy {@code once}, only a reset allows another cluster. Under {@code when-empty}, a
+ * node with a new {@link ClusterMembership} starts the next one when the previous members are gone (B4), and sees only
+ * the nodes of its own cluster. New code should use {@link GatewayClient#join}.
  *
  * <p>All methods are thread-safe. Methods that call the gateway block, and throw the same exceptions as the methods of
  * {@link GatewayClient}.
@@ -44,7 +45,9 @@ public interface GatewayDiscovery {
     ClusterMembership membership();
 
     /**
-     * Registers the node, and keeps it registered until it leaves.
+     * Registers the node, and keeps it registered until it leaves. Under {@code when-empty}, a new node also waits for
+     * the grant or a ready member. After about 30 seconds, this method throws a transient {@link
+     * io.rollcall.client.GatewayException}, and the node keeps waiting. Then call it again, or {@link #leaveCluster}.
      *
      * @throws IllegalStateException if this node has already joined
      */
@@ -61,14 +64,16 @@ public interface GatewayDiscovery {
      * Returns the namespace's nodes, including this node if it has joined. Nodes whose lease has expired are omitted.
      */
     default List<Node> clusterNodes() {
-        return membership().client().nodes().nodes();
+        return membership().client().nodes().nodes().stream()
+                .filter(membership()::isVisible)
+                .toList();
     }
 
     /**
      * Returns the cluster's leader, as reported to the gateway by the cluster's nodes, or empty if no leader is known.
      */
     default Optional<Node> clusterLeader() {
-        return membership().client().leader().leader();
+        return membership().client().leader().leader().filter(membership()::isVisible);
     }
 
     /**

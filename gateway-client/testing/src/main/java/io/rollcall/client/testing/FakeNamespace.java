@@ -456,7 +456,7 @@ final class FakeNamespace {
                 .setStateAgeMs(stateAgeMillis)
                 .setTotalNodes(nodes.size())
                 .setActiveNodes(nodes.size())
-                .setBootstrapPolicy("once")
+                .setBootstrapPolicy(bootstrapsWhenEmpty ? "when-empty" : "once")
                 .setBootstrapInitiated(!bootstrap.isOpen())
                 .setTerm(term);
         return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();

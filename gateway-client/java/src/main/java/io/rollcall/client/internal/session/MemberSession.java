@@ -40,6 +40,9 @@ public final class MemberSession {
         watch = new WatchLoop(calls, new RunFilter(description.run()), new SystemScheduler(), new SecureRandom());
         observer = (revision, reply) -> loop.onRevision(revision);
         watch.subscribe(this::onView, () -> {});
+        if (listener instanceof LegacyListener legacy) {
+            legacy.attach(loop);
+        }
     }
 
     /** Creates the session of a member under {@code rollcall run}. */

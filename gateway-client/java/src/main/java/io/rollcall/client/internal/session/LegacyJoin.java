@@ -1,0 +1,162 @@
+package io.rollcall.client.internal.session;
+
+import io.grpc.Status;
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.EpochEndedException;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.Registration;
+import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.client.internal.connection.ClientContext;
+import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.client.internal.connection.GatewayChannel;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a legacy node through the ready step, without which it could not start the next epoch under {@code when-empty}
+ * (B4). Such a node cannot discard a cluster, so it reports ready before it learns of its grant or its peers.
+ * Only one thread at a time may call {@link #await}.
+ */
+public final class LegacyJoin {
+    private static final Logger log = LoggerFactory.getLogger(LegacyJoin.class);
+    private static final Duration MAX_LEADER_WAIT = Duration.ofSeconds(1);
+
+    private final ClientContext context;
+    private final LegacyListener events;
+    private final ClusterMember member;
+
+    /** The start whose ready report may have been applied, or null if there is none. */
+    private @Nullable ClusterStart reported;
+
+    /** The registration that {@link #await} has returned, or null while the node is waiting. */
+    private volatile @Nullable Registration result;
+
+    public LegacyJoin(GatewayClient client, NodeDescription description, SessionListener listener) {
+        context = GatewayChannel.contextOf(client.channel());
+        events = new LegacyListener(listener);
+        member = client.join(description, events);
+    }
+
+    /** Continues a wait that has timed out. Returns false if its session has ended. */
+    public boolean resume(NodeDescription description, SessionListener listener) {
+        if (member.state().isTerminal()) {
+            close();
+            return false;
+        }
+        events.setTarget(listener);
+        member.update(description);
+        return true;
+    }
+
+    /**
+     * Returns the session once the node is ready. After a timeout, the node keeps waiting in the background,
+     * because B4 can require it to stay connected for longer than one call. Any other failure ends the session.
+     */
+    public LegacySession await(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        SessionLoop loop = events.loop();
+        try {
+            ClusterStart start = awaitReady(deadline);
+            LegacySession session = new LegacySession(context.calls(), loop, new SystemScheduler(), this);
+            context.closeWithClient(session);
+            Optional<Node> leader = awaitLeader(deadline);
+            result = copy(loop.current(), start.bootstrap(), leader, start.members());
+            events.forwardRegistrations(this::forApplication);
+            return session;
+        } catch (TimeoutException e) {
+            log.warn("The join is not complete: {}", e.getMessage());
+            throw loop.outage()
+                    .orElseGet(() -> Failures.from(Status.DEADLINE_EXCEEDED.withDescription(
+                            e.getMessage() + "; call joinCluster again to keep waiting, or else leaveCluster")));
+        } catch (InterruptedException e) {
+            close();
+            Thread.currentThread().interrupt();
+            throw Failures.from(Status.CANCELLED.withDescription("the join was interrupted"));
+        } catch (GatewayException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private ClusterStart awaitReady(long deadline) throws InterruptedException, TimeoutException {
+        while (true) {
+            ClusterStart start = reported == null ? member.awaitStart(until(deadline)) : reported;
+            reported = start;
+            try {
+                member.reportReady(start, until(deadline));
+                return start;
+            } catch (EpochEndedException e) {
+                reported = null; // The application has not seen this start, so the node can wait for the next one.
+            }
+        }
+    }
+
+    /** Legacy nodes expect the bootstrap node to lead (B6), but it can report that only after it is ready. */
+    private Optional<Node> awaitLeader(long deadline) throws InterruptedException {
+        try {
+            Duration limit = Collections.min(List.of(MAX_LEADER_WAIT, until(deadline)));
+            return leaderIn(member.awaitView(view -> leaderIn(view).isPresent(), limit));
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Node> leaderIn(ClusterView view) {
+        return view.leader().filter(node -> node.epoch() == events.loop().current().epoch());
+    }
+
+    private static Duration until(long deadline) {
+        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+    }
+
+    /** Returns the epoch that the node has bootstrapped or joined, or 0 while it is waiting. */
+    public long epoch() {
+        Registration first = result;
+        return first == null ? 0 : first.epoch();
+    }
+
+    /** Returns whether the application may see the node. A joining node may be waiting for another cluster. */
+    public boolean isVisible(Node node) {
+        return node.id() == member.nodeId() || (!node.joining() && node.epoch() == epoch());
+    }
+
+    /** The gateway's reply to a joining node predates its peers' readiness, and an update does not repeat the grant. */
+    Registration forApplication(Registration latest) {
+        Registration first = result;
+        if (first != null && first.revision().equals(latest.revision())) {
+            return copy(latest, first.bootstrap(), first.leader(), first.members());
+        }
+        boolean hasGrant = first != null && first.bootstrap() && first.incarnation() == latest.incarnation();
+        List<Node> peers = latest.members().stream().filter(this::isVisible).toList();
+        return copy(latest, hasGrant, latest.leader(), peers);
+    }
+
+    private static Registration copy(Registration from, boolean bootstrap, Optional<Node> leader, List<Node> peers) {
+        return new Registration(
+                from.nodeId(),
+                from.incarnation(),
+                bootstrap,
+                from.revision(),
+                from.term(),
+                from.heartbeatInterval(),
+                from.nodeTimeout(),
+                leader,
+                peers);
+    }
+
+    public void close() {
+        member.close();
+    }
+}

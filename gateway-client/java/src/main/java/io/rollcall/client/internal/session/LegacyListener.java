@@ -1,0 +1,105 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Registration;
+import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.concurrent.Callbacks;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards a member's events to a legacy node. It omits the registrations of a node that is not ready yet, because the
+ * application could act on a grant that may still pass to another node (B3). Thread-safe.
+ */
+final class LegacyListener implements SessionListener {
+    private volatile SessionListener target;
+    private volatile @Nullable SessionLoop loop;
+
+    /** Null until the node is ready. */
+    private volatile @Nullable UnaryOperator<Registration> converter;
+
+    /** The last session whose registration was forwarded. Guarded by {@code this}. */
+    private long forwardedIncarnation;
+
+    LegacyListener(SessionListener target) {
+        this.target = target;
+    }
+
+    void setTarget(SessionListener listener) {
+        target = listener;
+    }
+
+    /** Receives the member's loop, which a legacy session needs and the public API does not expose. */
+    void attach(SessionLoop memberLoop) {
+        loop = memberLoop;
+    }
+
+    SessionLoop loop() {
+        return Objects.requireNonNull(loop);
+    }
+
+    /** Forwards the current registration on this thread, and all later ones. */
+    void forwardRegistrations(UnaryOperator<Registration> forApplication) {
+        converter = forApplication;
+        Registration current = loop().current();
+        Callbacks.run("The session listener of node " + current.nodeId(), () -> registered(current));
+    }
+
+    @Override
+    public void registered(Registration registration) {
+        UnaryOperator<Registration> forApplication = converter;
+        if (forApplication != null && markForwarded(registration)) {
+            target.registered(forApplication.apply(registration));
+        }
+    }
+
+    /** The session's thread can deliver the first registration late, but the node must see its grant only once. */
+    private synchronized boolean markForwarded(Registration registration) {
+        boolean isNew = forwardedIncarnation != registration.incarnation();
+        forwardedIncarnation = registration.incarnation();
+        return isNew;
+    }
+
+    @Override
+    public void leaseLost() {
+        target.leaseLost();
+    }
+
+    @Override
+    public void updateRefused(GatewayException cause) {
+        target.updateRefused(cause);
+    }
+
+    @Override
+    public void credentialsExpireSoon(Path file, Instant expiresAt) {
+        target.credentialsExpireSoon(file, expiresAt);
+    }
+
+    @Override
+    public void outage(GatewayException cause) {
+        target.outage(cause);
+    }
+
+    @Override
+    public void recovered() {
+        target.recovered();
+    }
+
+    @Override
+    public void replaced() {
+        target.replaced();
+    }
+
+    @Override
+    public void evicted() {
+        target.evicted();
+    }
+
+    @Override
+    public void epochEnded() {
+        target.epochEnded();
+    }
+}
