@@ -4,11 +4,12 @@ import os
 from unittest import mock
 
 from fake_enrollment import with_addresses
-from harness import TIMEOUT, GatewayCase
+from harness import TIMEOUT, GatewayCase, e2e
 from rollcall import CredentialsError, EnrollmentError, GatewayClient, GatewayError, aio
 from rollcall.legacy import GRPCGatewayClient, GRPCGatewayDiscoveryMixin
 
 
+@e2e
 class EnvironmentTest(GatewayCase):
     def setUp(self):
         super().setUp()

@@ -5,7 +5,7 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from harness import SHORT_LEASES, TIMEOUT, eventually, long_form
+from harness import SHORT_LEASES, TIMEOUT, e2e, eventually, long_form
 from rollcall import GatewayError
 from rollcall._calls import REPORT_READY, REQUEST_EPOCH
 from rollcall.legacy import GRPCGatewayDiscoveryMixin
@@ -85,6 +85,7 @@ class WhenEmptyTest(LegacyCase):
             for client in clients:
                 getattr(client, end)()
 
+    @e2e
     def test_b3_neither_a_grant_nor_a_peer_is_returned_before_the_ready_report(self):
         first, second = self.legacy(0), self.legacy(1)
         with failing(first, REPORT_READY) as attempts, without_waiting():
@@ -97,6 +98,7 @@ class WhenEmptyTest(LegacyCase):
             self.assertEqual(([], None, []), (second.get_nodes(), second.get_leader(), first.get_nodes()))
         self.assertEqual([[0], [1]], [ids(second.get_nodes()), ids(first.get_nodes())])
 
+    @e2e
     def test_b4_a_waiting_mixin_keeps_its_session_and_requests_the_epoch(self):
         old, node, other = self.legacy(0), GRPCGatewayDiscoveryMixin(), self.legacy(2)
         self.addCleanup(node.shutdown_gateway_discovery)
@@ -134,6 +136,7 @@ class WhenEmptyTest(LegacyCase):
         eventually(lambda: ended.called, "the node is notified")
         self.assertRaisesRegex(GatewayError, "EPOCH_ENDED", discover, client)
 
+    @e2e
     def test_a_refused_registration_fails_and_can_be_repeated(self):
         client = self.legacy(0)
         with mock.patch("rollcall._session_loop._VERSION", "not a version"):

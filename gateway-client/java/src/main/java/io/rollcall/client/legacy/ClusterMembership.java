@@ -121,13 +121,13 @@ public final class ClusterMembership {
                 && registration.leader().map(Node::status).orElse(NodeStatus.FAILED) != NodeStatus.ACTIVE) {
             log.warn(
                     "Node {} finds no leader, and does not bootstrap because {}. If the cluster is gone for good, stop"
-                            + " all nodes and run 'rollcall cluster reset {} --force --reason TEXT'. Under the policy"
-                            + " when-empty, new objects replace a cluster that keeps its state only in memory",
+                            + " all nodes and run {}. Under the policy when-empty, new objects replace"
+                            + " a cluster that keeps its state only in memory",
                     registration.nodeId(),
                     hasJoined
                             ? "this object has joined a cluster before"
                             : "the namespace has had a cluster, and its bootstrap policy is once",
-                    client.namespace());
+                    "'rollcall cluster reset " + client.namespace() + " --force --reason TEXT'");
         }
     }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that already have an ID, and enroll with a join token for a range. */
+@Tag("e2e")
 class RequestedIdIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(GatewayBuilder::enrollment);
