@@ -124,6 +124,16 @@ class WhenEmptyTest(LegacyCase):
             self.assertEqual((False, 2), (node.is_bootstrap_node(), self.admin.stats().revision.epoch))
             node.shutdown_gateway_discovery()
 
+    @e2e
+    def test_b10_a_legacy_node_waits_for_the_end_of_a_named_run(self):
+        client = self.legacy(0)
+        with self.client(1, self.gateway.target).join("10.0.0.1", 5000, run="seed-3") as named:
+            named.report_ready(named.wait_for_start())
+            with without_waiting(), self.assertLogs("rollcall.legacy") as log:
+                eventually(lambda: self.assertEqual(WAITS, discover(client)) or "seed-3" in log.output[-1], "the run")
+            self.assertEqual([], client.get_nodes())
+        self.assertEqual(BOOTSTRAPS, discover(client))
+
     def test_b4_b7_an_object_that_has_joined_stays_in_its_epoch(self):
         client = self.legacy(0)
         discover(client)

@@ -57,6 +57,9 @@ public final class ClusterMembership {
         if (session != null && !session.state().isTerminal()) {
             throw new IllegalStateException("node " + session.nodeId() + " has already joined the cluster");
         }
+        if (description.run().isPresent()) {
+            throw new IllegalArgumentException("a legacy node cannot name its run; use GatewayClient.join instead");
+        }
         ClientContext context = GatewayChannel.contextOf(client.channel());
         context.requireNodeId();
         long deadline = System.nanoTime() + timeout.toNanos();

@@ -50,6 +50,7 @@ public interface GatewayDiscovery {
      * io.rollcall.client.GatewayException}, and the node keeps waiting. Then call it again, or {@link #leaveCluster}.
      *
      * @throws IllegalStateException if this node has already joined
+     * @throws IllegalArgumentException if the description names a run
      */
     default DiscoverySession joinCluster(NodeDescription description) {
         return joinCluster(description, new SessionListener() {});

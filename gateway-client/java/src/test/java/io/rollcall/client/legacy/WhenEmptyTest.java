@@ -72,6 +72,17 @@ class WhenEmptyTest implements SessionListener {
         assertThat(grants).containsExactly(true);
     }
 
+    @Test
+    void b10_aLegacyNode_belongsToTheUnnamedRun() throws Exception {
+        other.join(NODE.run("seed-3")).start(start -> {});
+        RaftNode node = new RaftNode(new ClusterMembership(client, Duration.ofMillis(50)));
+
+        assertThatThrownBy(() -> node.joinCluster(NODE.run("seed-3"))).hasMessageContaining("cannot name its run");
+        await().untilAsserted(
+                        () -> assertThatThrownBy(() -> node.joinCluster(NODE)).hasMessageContaining("run seed-3"));
+        assertThat(node.clusterNodes()).hasSize(1);
+    }
+
     private long waitInTheBackground(RaftNode node) {
         assertThatThrownBy(() -> node.joinCluster(NODE, this))
                 .hasMessageContaining("node 7 is still waiting for")
