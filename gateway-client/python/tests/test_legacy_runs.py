@@ -84,6 +84,7 @@ class WhenEmptyTest(LegacyCase):
             eventually(lambda creator=creator: self.admin.stats().leader_id == creator, "the creator leads (B6)")
             for client in clients:
                 getattr(client, end)()
+            self.assertEqual([True] * 3 if end == "shutdown" else [], [node.unready for node in self.admin.nodes()])
 
     @e2e
     def test_b3_neither_a_grant_nor_a_peer_is_returned_before_the_ready_report(self):
