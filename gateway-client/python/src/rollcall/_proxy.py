@@ -1,7 +1,8 @@
 """Selects the HTTP proxy for every connection to a gateway: calls, enrollment, renewal and diagnosis.
 
-The rules are those of grpcio 1.83. Older versions differ in details, such as CIDR ranges in ``no_proxy``, so a channel
-receives this module's decision instead of making its own.
+The rules are those of grpcio 1.83, extended by curl's ``HTTPS_PROXY``, ``NO_PROXY`` and ``no_proxy=*``. A channel
+therefore receives this module's decision instead of making its own. Like curl, the module ignores ``HTTP_PROXY``,
+because a CGI server sets that variable from a request's header (RFC 3875 §4.1.18).
 """
 
 import base64
@@ -36,10 +37,11 @@ class Proxy:
 
 def proxy_for(target: str) -> Optional[Proxy]:
     """Returns the proxy for ``host:port``, or None for a direct connection. Reads the environment on each call."""
-    variable, url = _first_set("grpc_proxy", "https_proxy", "http_proxy")
-    _, exclusions = _first_set("no_grpc_proxy", "no_proxy")
+    variable, url = _first_set("grpc_proxy", "https_proxy", "HTTPS_PROXY", "http_proxy")
+    _, exclusions = _first_set("no_grpc_proxy", "no_proxy", "NO_PROXY")
     host = address(target)[0].lower()
-    is_excluded = any(_matches(host, entry.strip().lower()) for entry in exclusions.split(",") if entry)
+    entries = exclusions.lower().replace(",", " ").split()
+    is_excluded = entries == ["*"] or any(_matches(host, entry) for entry in entries)
     return None if not url or is_excluded or target in direct_targets else _parse(variable, url)
 
 

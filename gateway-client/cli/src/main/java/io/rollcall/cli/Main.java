@@ -36,7 +36,8 @@ import picocli.CommandLine.Model.UsageMessageSpec;
                     + " --server-name",
             "  ROLLCALL_ADMIN   default for --admin",
             "  ROLLCALL_JOIN_TOKEN   the join token of 'run' and 'register', and the default for that of 'enroll'",
-            "  https_proxy, no_proxy   the HTTP proxy for all connections, and the hosts that bypass it",
+            "  https_proxy, no_proxy   the HTTP proxy for all connections, and the hosts that bypass it;"
+                    + " also in uppercase",
         })
 public final class Main {
     /**

@@ -23,7 +23,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Selects a proxy from the environment by the rules of gRPC's C core, which the Python client follows too. */
+/**
+ * Selects a proxy from the environment, as the Python client does. The rules are those of gRPC's C core, extended by
+ * curl's {@code HTTPS_PROXY}, {@code NO_PROXY} and {@code no_proxy=*}.
+ */
 final class ProxyVariables extends ProxySelector {
     private static final Pattern URL =
             Pattern.compile("http://((?<user>[^:@/]*):?(?<password>[^@/]*)@)?(?<address>[^@/]+)/?");
@@ -34,7 +37,7 @@ final class ProxyVariables extends ProxySelector {
 
     private ProxyVariables(HostPort proxy, String exclusions) {
         this.proxy = proxy;
-        this.exclusions = List.of(exclusions.toLowerCase(Locale.ROOT).split("[,\\s]+"));
+        this.exclusions = List.of(exclusions.strip().toLowerCase(Locale.ROOT).split("[,\\s]+"));
     }
 
     /**
@@ -43,7 +46,7 @@ final class ProxyVariables extends ProxySelector {
      * @throws IllegalArgumentException if the proxy's URL is invalid
      */
     static void install(Map<String, String> environment) {
-        String text = first(environment, "grpc_proxy", "https_proxy", "http_proxy");
+        String text = first(environment, "grpc_proxy", "https_proxy", "HTTPS_PROXY", "http_proxy");
         if (text.isEmpty()) {
             return;
         }
@@ -52,7 +55,8 @@ final class ProxyVariables extends ProxySelector {
             throw new IllegalArgumentException("expected: http://[USER:PASSWORD@]HOST:PORT");
         }
         setDefault(new ProxyVariables(
-                HostPort.parse(url.group("address"), DEFAULT_PORT), first(environment, "no_grpc_proxy", "no_proxy")));
+                HostPort.parse(url.group("address"), DEFAULT_PORT),
+                first(environment, "no_grpc_proxy", "no_proxy", "NO_PROXY")));
         if (url.group("user") != null) {
             authenticate(new PasswordAuthentication(
                     decode(url.group("user")), decode(url.group("password")).toCharArray()));
@@ -90,7 +94,8 @@ final class ProxyVariables extends ProxySelector {
             return List.of(Proxy.NO_PROXY);
         }
         HostPort server = HostPort.parse(uri.getRawAuthority(), DEFAULT_PORT);
-        boolean isExcluded = exclusions.stream().anyMatch(entry -> excludes(entry, server.host()));
+        boolean isExcluded =
+                exclusions.equals(List.of("*")) || exclusions.stream().anyMatch(entry -> excludes(entry, server.host()));
         return List.of(isExcluded ? Proxy.NO_PROXY : new Route(server, Optional.of(proxy)).toProxy());
     }
 
