@@ -74,7 +74,7 @@ class RunningGatewayTest(TestingCase):
             server, port = first.grpc_server("127.0.0.1:0", threads, handlers=[service])
             server.start()
             self.addCleanup(server.stop, None)
-            with second.grpc_channel(0, f"127.0.0.1:{port}", options=[("grpc.enable_http_proxy", 0)]) as channel:
+            with second.grpc_channel(0, f"127.0.0.1:{port}") as channel:
                 self.assertEqual(b"1", channel.unary_unary("/Raft/Vote")(b"", TIMEOUT))
 
     def test_concurrent_calls_return_the_same_private_credentials(self):

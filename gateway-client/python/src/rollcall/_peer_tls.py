@@ -62,6 +62,8 @@ class PeerTls:
         target = canonical(_arguments.text("address", address), default_port=0)
         settings = {
             "grpc.max_reconnect_backoff_ms": 1000,
+            # The variables name the proxy that leads to the gateway, which usually refuses the ports of peers.
+            "grpc.enable_http_proxy": int("grpc.http_proxy" in dict(options)),
             **dict(options),
             "grpc.use_local_subchannel_pool": 1,  # A new channel must not inherit the backoff of a failed one.
             "grpc.ssl_target_name_override": name,  # grpcio cannot check a server's SPIFFE ID.
