@@ -64,6 +64,9 @@ public record Diagnoses(
                 .flatMap(this::lostAccess)
                 .or(() -> refusal.filter(LastRefusal::isVerified).map(verified -> refused(caller, verified)))
                 .or(() -> node.flatMap(listed -> likelyCause(caller)))
+                .or(() -> clockSkew(namespace, id)
+                        .filter(skew -> node.isEmpty() || node.get().status() != NodeStatus.ACTIVE)
+                        .map(skew -> refused(caller, skew)))
                 .or(() -> refusal.map(unverified -> refused(caller, unverified)))
                 .or(() -> node.map(listed -> ofListed(namespace, listed)))
                 .orElseGet(() -> ofUnlisted(caller, state));
@@ -90,6 +93,18 @@ public record Diagnoses(
                 .filter(refusal ->
                         refusal.cause() != Reason.CERTIFICATE_BLOCKED || blocklist.contains(caller, refusal.serial()))
                 .findFirst();
+    }
+
+    /** Returns the refusal of the node's last renewal, if only its clock keeps the node from renewing. */
+    Optional<LastRefusal> clockSkew(NamespaceName namespace, NodeId id) {
+        Optional<EnrolledIdentity> identity = identity(new NodeCaller(namespace, id));
+        return identity.filter(holder -> lostAccess(holder).isEmpty())
+                .flatMap(holder -> refusals.clockSkewOf(namespace, id))
+                .filter(refusal -> !hasRenewedSince(identity, refusal));
+    }
+
+    boolean isDueToClockSkew(NamespaceName namespace, NodeId id, Enum<?> cause) {
+        return Remedies.isExpiry(cause) && clockSkew(namespace, id).isPresent();
     }
 
     /** Consults the stored identity, because revoking a disconnected node causes no refusal. */
@@ -143,6 +158,9 @@ public record Diagnoses(
         if (cause == Reason.KEY_NOT_ENROLLED) {
             return IdentityRules.readmissionAdvice(
                     caller.namespace().value(), IdentityName.node(caller.node().value()));
+        }
+        if (isDueToClockSkew(caller.namespace(), caller.node(), cause)) {
+            return "the node's clock blocks its renewal; " + Remedies.of(EnrollmentRefusedException.Reason.CLOCK_SKEW);
         }
         return identity(caller).isPresent() ? Remedies.ofEnrolledNode(cause) : Remedies.of(cause.name());
     }

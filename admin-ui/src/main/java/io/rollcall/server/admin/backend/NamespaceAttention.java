@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.backend;
 
+import io.rollcall.server.access.auth.LastRefusal;
+import java.util.TreeMap;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.net.Host;
@@ -56,6 +58,7 @@ public final class NamespaceAttention {
             BootstrapPolicy policy,
             Optional<StoreHealth.Failure> storeFailure,
             List<Alarm> alarms,
+            Set<NodeId> skewed,
             Set<NodeId> refused) {}
 
     private record CachedResult(Inputs inputs, List<Issue> issues, Instant expiresAt) {}
@@ -66,6 +69,7 @@ public final class NamespaceAttention {
                 views.policies().apply(name),
                 store.failure(),
                 alarms.forNamespace(Optional.of(name)),
+                diagnoses.refusals().nodesWithClockSkew(name),
                 diagnoses.refusals().nodesOf(name));
         Instant now = views.clock().instant();
         CachedResult cached = cache.getIfPresent(cluster);
@@ -82,6 +86,7 @@ public final class NamespaceAttention {
         RefusedNodes refused = new RefusedNodes(diagnoses, name, cluster, inputs.refused());
         List<Issue> issues = new ArrayList<>(refused.issues(rules.severity()));
         issues.addAll(rules.find(refused.ids()));
+        ofClockSkew(name, inputs.skewed()).ifPresent(issues::add);
         inputs.alarms().forEach(alarm -> issues.add(of(alarm, "")));
         inputs.storeFailure().map(NamespaceAttention::ofUnwritableStore).ifPresent(issues::add);
         List<Node> onLoopback = cluster.state()
@@ -91,10 +96,30 @@ public final class NamespaceAttention {
         views.firstRemote(name, onLoopback).map(NamespaceAttention::ofLoopback).ifPresent(issues::add);
         issues.replaceAll(issue -> diagnoses.names().addTo(issue, name.value()));
         issues.sort(Comparator.comparing(Issue::severity));
-        if (cluster.ready() < cluster.total() || !inputs.refused().isEmpty()) {
+        if (cluster.ready() < cluster.total()
+                || !inputs.refused().isEmpty()
+                || !inputs.skewed().isEmpty()) {
             return new CachedResult(inputs, issues, now.plus(MAX_ADVICE_AGE));
         }
         return new CachedResult(inputs, issues, onLoopback.isEmpty() ? Instant.MAX : now.plus(MAX_LOOPBACK_AGE));
+    }
+
+    /** Warns from the first refused renewal, which by default is twelve hours before the credentials expire. */
+    private Optional<Issue> ofClockSkew(NamespaceName name, Set<NodeId> skewed) {
+        TreeMap<Integer, LastRefusal> byNode = new TreeMap<>();
+        skewed.forEach(id -> diagnoses.clockSkew(name, id).ifPresent(refusal -> byNode.put(id.value(), refusal)));
+        List<Integer> ids = List.copyOf(byNode.keySet());
+        return Optional.ofNullable(byNode.firstEntry())
+                .map(first -> new Issue(
+                        Severity.WARNING,
+                        "clock_skew",
+                        "clock skew keeps " + Issue.naming(ids) + " from renewing credentials",
+                        first.getValue().at(),
+                        "a node cannot send heartbeats once its credentials have expired",
+                        "on node " + first.getKey() + ", " + first.getValue().message(),
+                        "",
+                        ids,
+                        ""));
     }
 
     /** Converts an alarm. The summary starts with {@code prefix}, such as {@code "gateway: "}, which may be empty. */

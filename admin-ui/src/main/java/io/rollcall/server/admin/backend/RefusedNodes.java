@@ -70,7 +70,7 @@ final class RefusedNodes {
                 .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
                 .map(refusal -> new Finding(
                         id.value(),
-                        "the gateway refuses %s: " + refusal.cause().name(),
+                        "the gateway refuses %s: " + refusal.cause().name() + origin(id, refusal.cause()),
                         absentSince.orElse(refusal.at()),
                         OTHER_KEY.contains(refusal.cause()) ? refusal.address() : ""))
                 .ifPresent(finding -> byNode.put(id.value(), finding));
@@ -82,8 +82,17 @@ final class RefusedNodes {
                 .credentials()
                 .likelyCause(namespace, NodeId.of(node.id()))
                 .map(cause -> new Finding(
-                        node.id(), "%s stopped sending heartbeats; likely cause: " + cause.label(), node.since(), ""))
+                        node.id(),
+                        "%s stopped sending heartbeats; likely cause: " + cause.label()
+                                + origin(NodeId.of(node.id()), cause.reason()),
+                        node.since(),
+                        ""))
                 .ifPresent(finding -> byNode.put(node.id(), finding));
+    }
+
+    /** Nodes with the same summary share a remedy, so an expiry that a clock has caused needs its own summary. */
+    private String origin(NodeId id, Enum<?> cause) {
+        return diagnoses.isDueToClockSkew(namespace, id, cause) ? ", because of clock skew" : "";
     }
 
     Set<Integer> ids() {

@@ -127,6 +127,24 @@ class PodEnrollmentIT {
     }
 
     @Test
+    void clockSkew_isAttributedToThePod_onlyWithAValidToken() throws Exception {
+        EnrollmentClient key = newKey();
+        String token = token("web-0", "a", 0);
+        send(key, token).identity();
+
+        Reply unproven = key.post(gateway, key.sign(PROOF, "not a token", now.minusSeconds(3600)));
+        Reply proven = key.post(gateway, key.sign(PROOF, token, now.plusSeconds(3600)));
+
+        assertThat(List.of(unproven, proven)).map(Reply::error).containsOnly("clock_skew");
+        await().untilAsserted(() -> assertThat(tenantsRecords())
+                .map(JsonNode::toString)
+                .filteredOn(record -> record.contains("CLOCK_SKEW"))
+                .singleElement()
+                .asString()
+                .contains("node/10", "ahead of"));
+    }
+
+    @Test
     void theNodeId_isTheFirstIdPlusTheOrdinal_withinTheRange() throws Exception {
         assertThat(send(newKey(), token("web-0", "a", 0)).identity()).isEqualTo("node/10");
         assertThat(send(newKey(), token("web-2", "b", 0)).identity()).isEqualTo("node/12");

@@ -1,9 +1,13 @@
 package io.rollcall.systemtests.enrollment;
 
+import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.rollcall.server.testing.Checkout;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
-import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.WallClock;
@@ -19,11 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starts nodes whose clock is wrong by the given number of days, and then corrects the clock. */
+/** Starts nodes whose clock is wrong, and then corrects the clock. */
 @Tag("long")
 class WrongClockIT {
     @RegisterExtension
-    static final GatewayExtension EXTENSION = new GatewayExtension(GatewayBuilder::enrollment);
+    static final GatewayExtension EXTENSION =
+            new GatewayExtension(builder -> builder.enrollment().options(AdminCli.TOKEN_OPTION));
 
     private final InProcessGateway gateway = EXTENSION.gateway();
     private final EnrollingGateway admin = new EnrollingGateway(gateway);
@@ -71,6 +76,46 @@ class WrongClockIT {
     @ValueSource(ints = {-4000, 4000})
     void aNodeThatDoesNotRenew_waits(int days) throws Exception {
         assertWaitsForTheClock(days, "node 1 registered", joinWithoutRenewals());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "java, 10, ahead of", "java, -10, behind", "java, 2880, ahead of",
+        "python, 10, ahead of", "python, -10, behind", "python, 2880, ahead of"
+    })
+    void theStatus_namesTheClock_untilItIsCorrected(String client, int minutes, String direction) throws Exception {
+        String namespace = admin.newNamespace();
+        Enrollment.in(dir, Duration.ofMinutes(1))
+                .enroll(admin.token(namespace, 1).format());
+        EnrolledFiles.makeDue(dir);
+        clock = new WallClock(dir);
+        clock.step(Duration.ofMinutes(minutes));
+        AdminCli cli = AdminCli.at(gateway);
+
+        try (ChildProcess node = startClient(client)) {
+            await().untilAsserted(() ->
+                    assertThat(cli.run("status " + namespace).out()).contains("clock skew keeps node 1", direction));
+            node.awaitText("clock");
+            clock.step(Duration.ZERO);
+            await().untilAsserted(() -> assertThat(cli.run("status " + namespace).out())
+                    .contains(namespace)
+                    .doesNotContain("clock"));
+        }
+    }
+
+    private ChildProcess startClient(String client) throws IOException {
+        if (client.equals("java")) {
+            return ChildProcess.rollcall(
+                    List.of(), List.of(), clock.environment(), "register", "--address=:5000", "--credentials=" + dir);
+        }
+        String program = """
+                import logging, rollcall, sys
+                logging.basicConfig()
+                rollcall.GatewayClient(credentials=sys.argv[1]).join("10.0.0.1", 5000).wait_for_end()
+                """;
+        String path = "PYTHONPATH=" + Checkout.path("gateway-client/python/src");
+        return ChildProcess.command(
+                List.of("env", path, "/usr/bin/python3", "-B", "-c", program, dir.toString()), clock.environment());
     }
 
     @Test

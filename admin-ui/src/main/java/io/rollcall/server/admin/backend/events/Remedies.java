@@ -37,11 +37,16 @@ public final class Remedies {
 
     /** Returns the remedy for a node whose credentials the gateway issues. */
     public static String ofEnrolledNode(Enum<?> reason) {
-        if (reason == Refusal.TOKEN_EXPIRED || reason == HandshakeFailure.Reason.CERTIFICATE_EXPIRED) {
-            return "check that the node can reach the enrollment port; unless it uses one of Rollcall's clients, run"
-                    + " 'rollcall enroll --keep' to renew its credentials";
+        if (isExpiry(reason)) {
+            // A node whose clock is days off rejects the gateway's certificate, so the gateway never sees its request.
+            return "check the node's clock, and run 'rollcall doctor' there to find out why it has not renewed; unless"
+                    + " it uses one of Rollcall's clients, run 'rollcall enroll --keep' to renew its credentials";
         }
         return of(reason.name());
+    }
+
+    public static boolean isExpiry(Enum<?> reason) {
+        return reason == Refusal.TOKEN_EXPIRED || reason == HandshakeFailure.Reason.CERTIFICATE_EXPIRED;
     }
 
     private static String of(Refusal reason) {

@@ -1,5 +1,6 @@
 package io.rollcall.server.access.auth;
 
+import java.util.function.Predicate;
 import io.rollcall.server.access.auth.LastRefusal.Evidence;
 import io.rollcall.server.access.auth.LastRefusal.Stage;
 import io.rollcall.server.base.identity.Caller;
@@ -58,6 +59,28 @@ public final class LastRefusals implements RegistryListener {
         tables(namespace).ifPresent(tables -> tables.put(joinTokenId, refusal));
     }
 
+    /**
+     * Keeps a refusal of the node's clock apart from its other refusals, until the result of its next renewal. Such a
+     * node passes the later stages while its credentials last, and is then refused for their expiry. Either event would
+     * otherwise erase the cause.
+     */
+    public void putClockSkew(@Nullable NodeCaller node, LastRefusal refusal) {
+        if (node != null) {
+            tables(node.namespace()).ifPresent(tables -> tables.putClockSkew(node.node(), refusal));
+        }
+    }
+
+    public Optional<LastRefusal> clockSkewOf(NamespaceName namespace, NodeId node) {
+        return tables(namespace).map(tables -> tables.clockSkewOf(node)).filter(this::isRecent);
+    }
+
+    /** Returns the nodes for which {@link #clockSkewOf} has a result. */
+    public Set<NodeId> nodesWithClockSkew(NamespaceName namespace) {
+        return tables(namespace)
+                .map(tables -> tables.nodesWithClockSkew(this::isRecent))
+                .orElse(Set.of());
+    }
+
     /** Forgets the caller's refusals at this stage and at the earlier ones. */
     public void passed(@Nullable Caller caller, Stage stage) {
         if (caller instanceof NodeCaller node) {
@@ -84,7 +107,11 @@ public final class LastRefusals implements RegistryListener {
     private Stream<LastRefusal> find(NamespaceName namespace, Object subject) {
         return tables(namespace).stream()
                 .flatMap(tables -> tables.get(subject).stream())
-                .filter(refusal -> refusal.at().plus(MAX_AGE).isAfter(clock.instant()));
+                .filter(this::isRecent);
+    }
+
+    private boolean isRecent(LastRefusal refusal) {
+        return refusal.at().plus(MAX_AGE).isAfter(clock.instant());
     }
 
     private Optional<Tables> tables(NamespaceName namespace) {
@@ -127,6 +154,7 @@ public final class LastRefusals implements RegistryListener {
     /** The refusals of one namespace, oldest first. A subject is a {@link NodeId} or the ID of a join token. */
     private static final class Tables {
         private final Map<Evidence, Map<Object, LastRefusal>> byEvidence = new EnumMap<>(Evidence.class);
+        private final Map<NodeId, LastRefusal> clockSkews = new LinkedHashMap<>();
         private volatile NamespaceState state;
 
         Tables(NamespaceState state) {
@@ -134,8 +162,26 @@ public final class LastRefusals implements RegistryListener {
         }
 
         synchronized void put(Object subject, LastRefusal refusal) {
-            Map<Object, LastRefusal> table =
-                    byEvidence.computeIfAbsent(refusal.evidence(), first -> new LinkedHashMap<>());
+            if (refusal.stage() == Stage.ENROLLMENT && subject instanceof NodeId node) {
+                clockSkews.remove(node); // The clock is checked first, so it is correct now.
+            }
+            append(byEvidence.computeIfAbsent(refusal.evidence(), first -> new LinkedHashMap<>()), subject, refusal);
+        }
+
+        synchronized void putClockSkew(NodeId node, LastRefusal refusal) {
+            append(clockSkews, node, refusal);
+        }
+
+        synchronized @Nullable LastRefusal clockSkewOf(NodeId node) {
+            return clockSkews.get(node);
+        }
+
+        synchronized Set<NodeId> nodesWithClockSkew(Predicate<LastRefusal> isRecent) {
+            clockSkews.values().removeIf(isRecent.negate());
+            return Set.copyOf(clockSkews.keySet());
+        }
+
+        private <K> void append(Map<K, LastRefusal> table, K subject, LastRefusal refusal) {
             table.remove(subject); // A replaced entry would keep its position.
             table.put(subject, refusal);
             while (table.size() > SPARE_CAPACITY + state.nodes().size()) {
@@ -144,6 +190,9 @@ public final class LastRefusals implements RegistryListener {
         }
 
         synchronized void passed(NodeId node, Stage stage) {
+            if (stage == Stage.ENROLLMENT) {
+                clockSkews.remove(node);
+            }
             for (Map<Object, LastRefusal> table : byEvidence.values()) {
                 table.computeIfPresent(node, (id, refusal) -> refusal.stage().compareTo(stage) > 0 ? refusal : null);
             }

@@ -110,7 +110,11 @@ final class Attempt {
         if (proven != null && joinTokenId != null) {
             refusals.put(proven, joinTokenId, refusal);
         }
-        refusals.put(node(), refusal);
+        if (refused.reason() == EnrollmentRefusedException.Reason.CLOCK_SKEW) {
+            refusals.putClockSkew(node(), refusal);
+        } else {
+            refusals.put(node(), refusal);
+        }
     }
 
     /** Returns null unless the request has a genuine proof and concerns a node. */

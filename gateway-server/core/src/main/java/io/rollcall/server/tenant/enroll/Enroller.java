@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
+import io.rollcall.server.tenant.enroll.EnrollmentRequest.Proof;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.registry.Freshness;
@@ -74,6 +75,10 @@ public record Enroller(
     private IssuedCredentials issue(EnrollmentRequest request, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         attempt.signedBy(request.key(), request.machineName());
+        if (!request.isRecent()) {
+            state.namespaces().find(request.namespace()).ifPresent(found -> attribute(found, request.proof(), attempt));
+            throw request.clockSkew(clock.instant());
+        }
         if (freshness.isBehind()) {
             throw Reason.UNAVAILABLE.because("this gateway may have missed a revocation; use another gateway");
         }
@@ -91,6 +96,29 @@ public record Enroller(
         }
         limits.countIssuance(proven.namespace().ref(), proven.identity().name());
         return issuer.issue(proven.namespace(), storeIfEphemeral(proven.identity()), request);
+    }
+
+    /**
+     * Finds the join token or the identity behind a request that is not recent, so that the status can name the wrong
+     * clock. The request may be a replay, so this reads only memory, and has no effect on the reply.
+     */
+    private void attribute(ManagedNamespace namespace, Proof proof, Attempt attempt) {
+        if (proof instanceof JoinProof join) {
+            state.tokens().find(namespace.ref(), join.secret()).ifPresent(token -> {
+                attempt.presents(token);
+                attempt.provenFor(namespace, issuer.version(namespace));
+            });
+            return;
+        }
+        Optional<IdentityName> claimed = proof instanceof RenewalProof renewal
+                ? Optional.of(renewal.identity())
+                : podEnrollment.findNode(namespace, ((PodProof) proof).token());
+        claimed.flatMap(name -> state.identities().find(namespace.ref(), name))
+                .filter(identity -> identity.key().equals(attempt.key()))
+                .ifPresent(identity -> {
+                    attempt.concerns(identity.name());
+                    attempt.provenFor(namespace, issuer.version(namespace));
+                });
     }
 
     /** Every gateway must know when an ephemeral identity's last certificate expires, before it reuses the id (E6). */

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * which identity it can get (E1).
  *
  * @param namespace a valid namespace name, which need not exist
+ * @param secondsAhead how far the request's time is ahead of the gateway's clock; negative if it is behind
  * @param machineName a valid {@link MachineName}, or null if the request has none
  * @param installedVersion the {@linkplain Rollout version} that the client has now, or null if the reply counts as
  *     installed
@@ -38,6 +39,7 @@ public record EnrollmentRequest(
         PublicKey key,
         String namespace,
         Proof proof,
+        double secondsAhead,
         @Nullable String machineName,
         @Nullable String installedVersion) {
     private static final JOSEObjectType TYPE = new JOSEObjectType("rollcall-enroll+jwt");
@@ -67,9 +69,9 @@ public record EnrollmentRequest(
     public record RenewalProof(IdentityName identity) implements Proof {}
 
     /**
-     * Parses and verifies a request from an unauthenticated client.
+     * Parses and verifies a request from an unauthenticated client. The caller must check {@link #isRecent}.
      *
-     * @throws EnrollmentRefusedException if the request is malformed or too old; the message never quotes the request
+     * @throws EnrollmentRefusedException if the request is malformed; the message never quotes the request
      */
     public static EnrollmentRequest parse(String body, Instant now) throws EnrollmentRefusedException {
         JWSObject signed = parseJws(body.strip());
@@ -86,9 +88,12 @@ public record EnrollmentRequest(
             throw malformed("claim namespace is not the name of a namespace");
         }
         Proof proof = proof(claims);
-        requireRecent(claims.get("iat"), now);
+        if (!(claims.get("iat") instanceof Number issuedAt)) {
+            throw malformed("claim iat is not a number of seconds since 1970");
+        }
+        double ahead = issuedAt.doubleValue() - now.getEpochSecond();
         String installed = claims.get("installed_version") instanceof String version ? version : null;
-        return new EnrollmentRequest(key, namespace, proof, machineName(claims.get("name")), installed);
+        return new EnrollmentRequest(key, namespace, proof, ahead, machineName(claims.get("name")), installed);
     }
 
     private static @Nullable String machineName(@Nullable Object claim) throws EnrollmentRefusedException {
@@ -161,16 +166,14 @@ public record EnrollmentRequest(
         }
     }
 
-    private static void requireRecent(@Nullable Object issuedAt, Instant now) throws EnrollmentRefusedException {
-        if (!(issuedAt instanceof Number seconds)) {
-            throw malformed("claim iat is not a number of seconds since 1970");
-        }
-        double ahead = seconds.doubleValue() - now.getEpochSecond();
-        if (!(Math.abs(ahead) <= SigningKeys.MAX_CLOCK_SKEW.toSeconds())) {
-            throw Reason.CLOCK_SKEW.because("the node's clock is " + Math.round(Math.abs(ahead)) + " s "
-                    + (ahead > 0 ? "ahead of" : "behind") + " the gateway's, which shows "
-                    + now.truncatedTo(ChronoUnit.SECONDS) + "; synchronize the clocks, for example with NTP");
-        }
+    boolean isRecent() {
+        return Math.abs(secondsAhead) <= SigningKeys.MAX_CLOCK_SKEW.toSeconds();
+    }
+
+    EnrollmentRefusedException clockSkew(Instant now) {
+        return Reason.CLOCK_SKEW.because("the node's clock is " + Math.round(Math.abs(secondsAhead)) + " s "
+                + (secondsAhead > 0 ? "ahead of" : "behind") + " the gateway's, which shows "
+                + now.truncatedTo(ChronoUnit.SECONDS) + "; synchronize the clocks, for example with NTP");
     }
 
     private static EnrollmentRefusedException malformed(String problem) {

@@ -55,6 +55,15 @@ record PodEnrollment(
         }
     }
 
+    /** Returns the node that the token proves, or empty if it proves none. Reads only memory. */
+    Optional<IdentityName> findNode(ManagedNamespace namespace, String token) {
+        try {
+            return Optional.of(nodeOf(namespace, verify(namespace, token)));
+        } catch (EnrollmentRefusedException unproven) {
+            return Optional.empty();
+        }
+    }
+
     static IdentityName nodeOf(ManagedNamespace namespace, PodToken token) throws EnrollmentRefusedException {
         NodeIdRange range = Objects.requireNonNull(namespace.settings().podIds());
         long id = range.first() + token.ordinal();

@@ -63,6 +63,29 @@ class LastRefusalsTest {
     }
 
     @Test
+    void clockSkews_areBounded_andEndWithTheNextRenewalOrWithAge() {
+        LastRefusal renewal =
+                new LastRefusal(Stage.ENROLLMENT, Refusal.INTERNAL, "", Evidence.VERIFIED, "", "", clock.instant());
+        for (int node = 0; node <= LastRefusals.SPARE_CAPACITY; node++) {
+            refusals.putClockSkew(new NodeCaller(ALPHA, NodeId.of(node)), renewal);
+        }
+        refusals.passed(new NodeCaller(ALPHA, NodeId.of(1)), Stage.ENROLLMENT);
+        refusals.put(new NodeCaller(ALPHA, NodeId.of(2)), renewal);
+        register(3);
+        refuse(ALPHA, 4, Evidence.VERIFIED);
+
+        assertThat(refusals.nodesWithClockSkew(ALPHA))
+                .map(NodeId::value)
+                .doesNotContain(0, 1, 2)
+                .contains(3, 4);
+        assertThat(refusals.nodesWithClockSkew(BETA)).isEmpty();
+
+        clock.advance(LastRefusals.MAX_AGE);
+        assertThat(refusals.clockSkewOf(ALPHA, NodeId.of(3))).isEmpty();
+        assertThat(refusals.nodesWithClockSkew(ALPHA)).isEmpty();
+    }
+
+    @Test
     void i1_aFloodOfClaims_evictsOnlyTheOldestClaimsOfItsNamespace() {
         register(9);
         refuse(ALPHA, 0, Evidence.VERIFIED);

@@ -25,6 +25,7 @@ class EnrollmentRequestTest {
                         KEY.getPublic(),
                         "alpha",
                         new EnrollmentRequest.RenewalProof(IdentityName.node(3)),
+                        0,
                         null,
                         null));
     }
