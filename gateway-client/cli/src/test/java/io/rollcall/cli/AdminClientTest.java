@@ -1,5 +1,8 @@
 package io.rollcall.cli;
 
+import java.util.concurrent.FutureTask;
+import java.nio.charset.StandardCharsets;
+import java.io.DataInputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -94,6 +97,27 @@ class AdminClientTest {
                 .isInstanceOf(AdminException.class)
                 .hasMessageNotContaining("start the gateway");
         assertThat(pauses).hasValue(2);
+    }
+
+    @Test
+    void theHandshake_offersHttp1_soThatALoadBalancerCanSelectTheConsole() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            FutureTask<byte[]> clientHello = new FutureTask<>(() -> {
+                try (Socket connection = server.accept()) {
+                    DataInputStream record = new DataInputStream(connection.getInputStream());
+                    record.skipNBytes(3); // The type and the version precede the length (RFC 8446 §5.1).
+                    return record.readNBytes(record.readUnsignedShort());
+                }
+            });
+            new Thread(clientHello).start();
+            String url = "https://127.0.0.1:" + server.getLocalPort();
+            AdminFile file = new AdminFile(Path.of("admin.json"), url, List.of(), null, "token");
+            AdminClient client = new AdminClient(file, failures -> {}, System::nanoTime, new Output());
+
+            assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
+                    .isInstanceOf(AdminException.class);
+            assertThat(clientHello.get()).asString(StandardCharsets.ISO_8859_1).contains("http/1.1");
+        }
     }
 
     private static void closeOneConnection(InetAddress address, int port) {
