@@ -41,6 +41,7 @@ public enum Tool {
     PYTHON("python3", "python3"),
     SETPRIV("setpriv", "util-linux"),
     SOCAT("socat", "socat"),
+    SQUID("squid", "squid"),
     SSLSCAN("sslscan", "sslscan"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
     TINYPROXY("tinyproxy", "tinyproxy-bin"),

@@ -58,8 +58,14 @@ public final class HaProxy implements AutoCloseable {
     }
 
     public static ChildProcess start(Path file) throws IOException {
+        return start(List.of(), file);
+    }
+
+    /** @param wrapper a command that launches HAProxy, such as {@link TestNetwork.Host#exec} */
+    public static ChildProcess start(List<String> wrapper, Path file) throws IOException {
+        Stream<String> command = Stream.of(Tool.HAPROXY.path(), "-db", "-f", file.toString());
         return ChildProcess.command(
-                List.of(Tool.HAPROXY.path(), "-db", "-f", file.toString()), Map.of("LD_LIBRARY_PATH", libraries()));
+                Stream.concat(wrapper.stream(), command).toList(), Map.of("LD_LIBRARY_PATH", libraries()));
     }
 
     /** Returns the lines that HAProxy has printed, which include the results of health checks. */

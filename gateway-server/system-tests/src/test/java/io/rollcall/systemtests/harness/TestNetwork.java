@@ -98,7 +98,7 @@ public final class TestNetwork implements AutoCloseable {
             }
         }
 
-        private void cutOffFrom(String other, boolean isCut) throws IOException, InterruptedException {
+        public void cutOffFrom(String other, boolean isCut) throws IOException, InterruptedException {
             ip("-n " + name + " route " + (isCut ? "add" : "del") + " blackhole " + other);
         }
     }
