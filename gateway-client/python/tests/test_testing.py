@@ -76,6 +76,10 @@ class RunningGatewayTest(TestingCase):
             self.addCleanup(server.stop, None)
             with second.grpc_channel(0, f"127.0.0.1:{port}") as channel:
                 self.assertEqual(b"1", channel.unary_unary("/Raft/Vote")(b"", TIMEOUT))
+            # The channel above has ignored the proxy in the environment, but an option still selects one.
+            options = [("grpc.http_proxy", os.environ["grpc_proxy"])]
+            with second.grpc_channel(0, f"127.0.0.1:{port}", options=options) as channel:
+                self.assertRaisesRegex(grpc.RpcError, "UNAVAILABLE", channel.unary_unary("/Raft/Vote"), b"", TIMEOUT)
 
     def test_concurrent_calls_return_the_same_private_credentials(self):
         with ThreadPoolExecutor(4) as threads:

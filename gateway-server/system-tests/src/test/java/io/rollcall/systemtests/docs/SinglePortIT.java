@@ -136,7 +136,7 @@ class SinglePortIT {
                     .awaitText("node 1 registered");
         }
         members.forEach(member -> member.process().awaitLine("nodes: 3"));
-        assertThat(output(start(server, "rollcall-gateway audit export --config gateway/gateway.yaml"), 0))
+        assertThat(output(start(server, "rollcall-gateway audit export data"), 0))
                 .contains(proxy.address())
                 .doesNotContainPattern("\"from\":\"127\\.");
     }

@@ -109,7 +109,7 @@ class ClockSkewIT {
         EnrollmentClient newcomer = new EnrollmentClient(namespace);
         ConsoleHttp console = new ConsoleHttp(gateway);
         console.signIn("admin", gateway.consolePassword());
-        String page = "/namespaces/" + namespace + "/join-tokens/" + secret.id();
+        String page = "/connect?namespace=" + namespace + "&token=" + secret.id();
 
         refuse(newcomer, "join_token", Map.of("id", secret.id(), "secret", "wrong"), -10);
         assertThat(console.page(page)).doesNotContain("NTP");
