@@ -75,11 +75,9 @@ final class AdminClient {
         URI url = URI.create(file.url() + "/");
         this.route = Route.to(HostPort.parse(url.getRawAuthority(), 443));
         this.http = HttpClient.newBuilder()
-                // A load balancer that serves all ports on one recognizes the console's clients by "http/1.1" in ALPN.
-                // The JDK offers that protocol only together with HTTP/2, and otherwise omits the extension.
-                .version(HttpClient.Version.HTTP_2)
+                .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_TIMEOUT)
-                .sslContext(tls(file))
+                .sslContext(new Http1SslContext(tls(file)))
                 .build();
     }
 

@@ -62,8 +62,8 @@ class SinglePortIT {
             member = client.join(sys.argv[2], 5002)
             with member.start() as start:
                 print("bootstrapped" if start.is_bootstrap else "joined")
-            member.wait_for_view(lambda view: any(node.id == 1 for node in view.nodes))
-            print("nodes:", len(client.nodes().nodes))
+            member.wait_for_view(lambda view: 1 in view.nodes)
+            print("nodes:", len(client.nodes()))
             member.wait_for_end()
             """;
 
