@@ -89,24 +89,29 @@ class WrongClockIT {
                 .enroll(admin.token(namespace, 1).format());
         EnrolledFiles.makeDue(dir);
         clock = new WallClock(dir);
-        clock.step(Duration.ofMinutes(minutes));
+        // The test's server certificate is only minutes old, so the gateway moves ahead of a node that is behind.
+        Duration gatewayOffset = Duration.ofMinutes(Math.max(0, -minutes));
+        gateway.clock().stepWallClock(gatewayOffset);
+        clock.step(gatewayOffset.plusMinutes(minutes));
         AdminCli cli = AdminCli.at(gateway);
 
         try (ChildProcess node = startClient(client)) {
             await().untilAsserted(() ->
                     assertThat(cli.run("status " + namespace).out()).contains("clock skew keeps node 1", direction));
             node.awaitText("clock");
-            clock.step(Duration.ZERO);
+            clock.step(gatewayOffset);
             await().untilAsserted(() -> assertThat(cli.run("status " + namespace).out())
                     .contains(namespace)
                     .doesNotContain("clock"));
+        } finally {
+            gateway.clock().stepWallClock(gatewayOffset.negated());
         }
     }
 
     private ChildProcess startClient(String client) throws IOException {
         if (client.equals("java")) {
             return ChildProcess.rollcall(
-                    List.of(), List.of(), clock.environment(), "register", "--address=:5000", "--credentials=" + dir);
+                    List.of(), List.of(), clock.environment(), "enroll", "--keep", "--credentials=" + dir);
         }
         String program = """
                 import logging, rollcall, sys
