@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManager;
  * ports on one recognizes the console's clients.
  *
  * <p>That client discards the protocols in its {@link SSLParameters}, and sends the extension only for HTTP/2. Over
- * HTTP/2, the console accepts 64 KiB per round trip, so the upload of a large CRL from a distant site would time out.
+ * HTTP/2, the console accepts 64 KiB per round trip, so the upload of a large CRL from a remote site would time out.
  */
 final class Http1SslContext extends SSLContext {
     Http1SslContext(SSLContext delegate) {
