@@ -41,7 +41,9 @@ final class ClusterJson {
     private static ObjectNode cluster(String namespace, ClusterView view) {
         Leadership leadership =
                 new Leadership(view.leader(), view.term(), view.conflict(), view.revision(), Duration.ZERO);
-        return leadership(namespace, leadership).put("run", view.run().orElse(null)).put("bootstrap", phase(view));
+        return leadership(namespace, leadership)
+                .put("run", view.run().orElse(null))
+                .put("bootstrap", phase(view));
     }
 
     static ObjectNode leadership(String namespace, Leadership leadership) {

@@ -51,7 +51,8 @@ final class NodeJson {
         node.capabilities().forEach(json.putArray("capabilities")::add);
         json.put("last_seen", node.lastSeen().toString())
                 .put("joined_at", node.joinedAt().toString())
-                .put("epoch", node.epoch()).put("run", node.run().orElse(null));
+                .put("epoch", node.epoch())
+                .put("run", node.run().orElse(null));
         new TreeMap<>(node.metadata()).forEach(json.putObject("metadata")::put);
         return json.put("client_version", node.clientVersion().orElse(null))
                 .put("leader", view.leaderId().equals(OptionalInt.of(node.id())))

@@ -65,7 +65,9 @@ final class PeerCheck {
         checks.forEach(check -> check.join().ifPresent(findings::add));
         String summary = "reached " + (checks.size() - findings.size()) + " of " + checks.size()
                 + (checks.size() == 1 ? " node" : " nodes") + " over TCP"
-                + (peers.size() > checks.size() ? ", and did not check " + (peers.size() - checks.size()) + " more" : "");
+                + (peers.size() > checks.size()
+                        ? ", and did not check " + (peers.size() - checks.size()) + " more"
+                        : "");
         String advice = "; each node must listen at an address of its own, to which the other nodes have a route;"
                 + " check for NAT, Docker networks and firewalls";
         findings.add(findings.isEmpty() ? Finding.ok(STEP, summary) : Finding.warning(STEP, summary + advice));

@@ -94,8 +94,8 @@ final class ProxyVariables extends ProxySelector {
             return List.of(Proxy.NO_PROXY);
         }
         HostPort server = HostPort.parse(uri.getRawAuthority(), DEFAULT_PORT);
-        boolean isExcluded =
-                exclusions.equals(List.of("*")) || exclusions.stream().anyMatch(entry -> excludes(entry, server.host()));
+        boolean isExcluded = exclusions.equals(List.of("*"))
+                || exclusions.stream().anyMatch(entry -> excludes(entry, server.host()));
         return List.of(isExcluded ? Proxy.NO_PROXY : new Route(server, Optional.of(proxy)).toProxy());
     }
 

@@ -37,7 +37,8 @@ record StatusText(Output output) {
     void printOne(JsonNode status, List<JsonNode> rows, boolean isAdministrator) {
         String software = text(status, "software");
         output.line(text(status, "namespace") + (software.isEmpty() ? "" : " (" + software + ")") + ": "
-                + text(status, "health") + ", " + Formats.readyCount(status) + " ready" + (status.hasNonNull("run") ? " in run " + text(status, "run") : ""));
+                + text(status, "health") + ", " + Formats.readyCount(status) + " ready"
+                + (status.hasNonNull("run") ? " in run " + text(status, "run") : ""));
         output.line(
                 (status.hasNonNull("leader") ? "leader: node " + text(status.path("leader"), "node_id") : "no leader")
                         + ", term " + text(status, "term") + "; epoch " + text(status, "epoch") + ", bootstrap "

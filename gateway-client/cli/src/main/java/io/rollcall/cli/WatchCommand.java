@@ -160,6 +160,7 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
                 ? (view.bootstrapConfirmed() ? "bootstrapped by node " : "waiting to be bootstrapped by node ")
                         + view.bootstrapNodeId().getAsInt()
                 : view.bootstrapConfirmed() ? "bootstrapped" : "not bootstrapped";
-        return "epoch " + view.epoch() + view.run().map(run -> " (run " + run + ")").orElse("") + ": " + state;
+        return "epoch " + view.epoch()
+                + view.run().map(run -> " (run " + run + ")").orElse("") + ": " + state;
     }
 }

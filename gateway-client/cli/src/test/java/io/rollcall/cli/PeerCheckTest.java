@@ -97,6 +97,7 @@ class PeerCheckTest {
                 state.equals("joining"),
                 state.equals("unready"),
                 true,
-                Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -33,7 +33,8 @@ class XdsStatusCommandTest {
                 false,
                 false,
                 true,
-                Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty());
     }
 
     /**
@@ -70,7 +71,8 @@ class XdsStatusCommandTest {
                 joining,
                 !joining,
                 true,
-                Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty());
 
         assertThat(XdsStatusCommand.findExcluded(List.of(notReady, node(2, "10.0.0.1", NodeStatus.ACTIVE))))
                 .containsOnly(Map.entry(notReady, "not ready"));

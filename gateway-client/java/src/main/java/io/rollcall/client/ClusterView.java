@@ -29,7 +29,8 @@ public record ClusterView(
         long epoch,
         OptionalInt bootstrapNodeId,
         boolean bootstrapConfirmed,
-        Revision revision, Optional<String> run) {
+        Revision revision,
+        Optional<String> run) {
 
     public ClusterView {
         allNodes = Collections.unmodifiableSortedMap(new TreeMap<>(allNodes));

@@ -38,7 +38,7 @@ public record Node(
         boolean unready,
         boolean leaderEligible,
         Optional<String> clientVersion,
- Optional<String> run) {
+        Optional<String> run) {
 
     public Node {
         capabilities = List.copyOf(capabilities);

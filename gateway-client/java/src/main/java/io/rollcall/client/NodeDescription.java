@@ -1,11 +1,11 @@
 package io.rollcall.client;
 
-import java.util.Optional;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.text.FieldRules;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,8 @@ public final class NodeDescription {
             List<String> capabilities,
             Map<String, String> metadata,
             long memberOfEpoch,
-            boolean leaderEligible, @Nullable String run) {
+            boolean leaderEligible,
+            @Nullable String run) {
         try {
             this.host = Host.connectable(host);
         } catch (BadAddressException e) {

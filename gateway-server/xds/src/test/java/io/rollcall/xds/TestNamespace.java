@@ -63,8 +63,8 @@ final class TestNamespace {
     }
 
     TestNamespace setBootstrap(int id, boolean isConfirmed) {
-        return apply(
-                new Change.BootstrapChanged(state.revision() + 1, new Bootstrap(1, session(id), isConfirmed, false, null)));
+        return apply(new Change.BootstrapChanged(
+                state.revision() + 1, new Bootstrap(1, session(id), isConfirmed, false, null)));
     }
 
     TestNamespace setStatus(int id, NodeStatus status) {

@@ -1,10 +1,10 @@
 package io.rollcall.text;
 
-import java.util.regex.Pattern;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * The protocol's fixed limits on the text that a node sends. The gateway enforces them, and the client checks them

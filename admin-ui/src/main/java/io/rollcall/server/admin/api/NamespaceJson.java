@@ -63,7 +63,7 @@ final class NamespaceJson {
                 .put("software", cluster.software())
                 .put("revision", namespace.revision())
                 .put("epoch", namespace.epoch())
-.put("run", namespace.run().orElse(null))
+                .put("run", namespace.run().orElse(null))
                 .put("bootstrap", Parameters.enumValue(namespace.bootstrap()))
                 .put("bootstrap_policy", namespace.bootstrapPolicy())
                 .put("term", namespace.term())

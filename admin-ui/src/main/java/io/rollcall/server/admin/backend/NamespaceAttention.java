@@ -1,10 +1,9 @@
 package io.rollcall.server.admin.backend;
 
-import io.rollcall.server.access.auth.LastRefusal;
-import java.util.TreeMap;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.net.Host;
+import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarms;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Finds a namespace's issues: those of {@link ClusterIssues}, and those that only administrators may see. The result is

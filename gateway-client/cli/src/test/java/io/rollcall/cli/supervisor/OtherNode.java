@@ -115,7 +115,8 @@ final class OtherNode {
                 isJoining,
                 isUnready,
                 isLeaderEligible,
-                Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty());
     }
 
     static ClusterView view(List<OtherNode> others, long epoch, int bootstrapNode, boolean isConfirmed) {
@@ -129,6 +130,7 @@ final class OtherNode {
                 epoch,
                 OptionalInt.of(bootstrapNode),
                 isConfirmed,
-                null, Optional.empty());
+                null,
+                Optional.empty());
     }
 }

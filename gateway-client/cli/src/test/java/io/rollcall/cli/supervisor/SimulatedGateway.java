@@ -150,7 +150,8 @@ final class SimulatedGateway {
                         !isReady,
                         false,
                         true,
-                        Optional.empty(), Optional.empty()));
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     void unlist(int id) {
@@ -171,6 +172,14 @@ final class SimulatedGateway {
             }
         }
         return new ClusterView(
-                nodes, OptionalInt.empty(), 0, Optional.empty(), epoch, bootstrapNode, isConfirmed, null, Optional.empty());
+                nodes,
+                OptionalInt.empty(),
+                0,
+                Optional.empty(),
+                epoch,
+                bootstrapNode,
+                isConfirmed,
+                null,
+                Optional.empty());
     }
 }

@@ -62,6 +62,7 @@ class AdmissionsTest {
                 true,
                 false,
                 true,
-                Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty());
     }
 }

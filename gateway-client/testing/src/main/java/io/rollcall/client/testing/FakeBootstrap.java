@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param run the run that the epoch belongs to, or an empty string (B10)
  */
 record FakeBootstrap(
-        long epoch, @Nullable NodeInfo holder, boolean isConfirmed, boolean hasDisks, List<NodeInfo> expired, String run) {
+        long epoch,
+        @Nullable NodeInfo holder,
+        boolean isConfirmed,
+        boolean hasDisks,
+        List<NodeInfo> expired,
+        String run) {
 
     FakeBootstrap(long epoch, @Nullable NodeInfo holder, boolean isConfirmed, String run) {
         this(epoch, holder, isConfirmed, false, List.of(), run);
@@ -68,8 +73,10 @@ record FakeBootstrap(
     }
 
     BootstrapState toMessage() {
-        BootstrapState.Builder state =
-                BootstrapState.newBuilder().setEpoch(epoch).setConfirmed(isConfirmed).setRun(run);
+        BootstrapState.Builder state = BootstrapState.newBuilder()
+                .setEpoch(epoch)
+                .setConfirmed(isConfirmed)
+                .setRun(run);
         return (holder == null ? state : state.setBootstrapNodeId(holder.getNodeId())).build();
     }
 }

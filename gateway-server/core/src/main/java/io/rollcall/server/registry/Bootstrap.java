@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import java.util.Objects;
 import io.rollcall.server.base.identity.Session;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,12 @@ import org.jspecify.annotations.Nullable;
  * @param hasDisks whether a member has kept the cluster's state on disk, so that only a reset ends the epoch (B4)
  * @param run the run that the epoch belongs to (B10). Null if that run is unnamed, or if the state is open
  */
-public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed, boolean hasDisks, @Nullable String run) {
+public record Bootstrap(
+        long epoch,
+        @Nullable Session bootstrapNode,
+        boolean confirmed,
+        boolean hasDisks,
+        @Nullable String run) {
 
     static Bootstrap open(long epoch) {
         return new Bootstrap(epoch, null, false, false, null);
@@ -49,7 +54,9 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
     /** Returns whether the epoch belongs to another run than the node's. A service without a run serves every run. */
     public boolean excludes(Node node) {
         String nodesRun = node.details().run();
-        return isInitiated() && !Objects.equals(run, nodesRun) && (nodesRun != null || node.role().isLeaderEligible());
+        return isInitiated()
+                && !Objects.equals(run, nodesRun)
+                && (nodesRun != null || node.role().isLeaderEligible());
     }
 
     /** Returns a phrase such as "run seed-3". */
@@ -58,7 +65,8 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
     }
 
     Bootstrap grantedTo(Session session, @Nullable String holdersRun) {
-        return new Bootstrap(bootstrapNode == null ? epoch : Math.addExact(epoch, 1), session, false, false, holdersRun);
+        return new Bootstrap(
+                bootstrapNode == null ? epoch : Math.addExact(epoch, 1), session, false, false, holdersRun);
     }
 
     Bootstrap asConfirmed() {

@@ -98,7 +98,9 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
             return join(remaining);
         }
         if (request.memberOfEpoch() != 0) {
-            return new BootstrapDecision(Outcome.ADOPT, Bootstrap.adopted(request.memberOfEpoch(), request.details().run()));
+            return new BootstrapDecision(
+                    Outcome.ADOPT,
+                    Bootstrap.adopted(request.memberOfEpoch(), request.details().run()));
         }
         if (holder.isEmpty() || replacesHolder) {
             return grant(current, session, request);
@@ -112,7 +114,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
     }
 
     private static BootstrapDecision grant(Bootstrap bootstrap, Session session, RegisterNode request) {
-        return new BootstrapDecision(Outcome.GRANT, bootstrap.grantedTo(session, request.details().run()));
+        return new BootstrapDecision(
+                Outcome.GRANT, bootstrap.grantedTo(session, request.details().run()));
     }
 
     /** Refuses a member of any cluster other than the confirmed one, and a member of an epoch that has ended (B7). */

@@ -86,7 +86,8 @@ public record NodeDetails(
      * still cause no write.
      */
     boolean isRepeatedBy(NodeDetails other) {
-        return equals(Objects.equals(sourceAddress, other.sourceAddress) ? other : other.withSourceAddress(sourceAddress));
+        return equals(
+                Objects.equals(sourceAddress, other.sourceAddress) ? other : other.withSourceAddress(sourceAddress));
     }
 
     private static List<String> intern(List<String> texts) {

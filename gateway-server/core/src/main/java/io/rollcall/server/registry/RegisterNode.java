@@ -1,6 +1,5 @@
 package io.rollcall.server.registry;
 
-import java.util.Objects;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Refusal;
@@ -15,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**

@@ -5,13 +5,13 @@ import static io.rollcall.server.registry.NodeRole.MEMBER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.ClusterIssues;
-import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.Issue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,8 @@ class RunsTest {
             register(2, 22, memberOfEpoch, role, run);
             assertThat(alpha.ready(2, 22, 1, false).readyNodes()).hasSize(2);
         } else if (result.equals("waits")) {
-            assertThat(register(2, 22, memberOfEpoch, role, run).isBootstrapNode()).isFalse();
+            assertThat(register(2, 22, memberOfEpoch, role, run).isBootstrapNode())
+                    .isFalse();
             assertRefused("EPOCH_ENDED", () -> alpha.ready(2, 22, 1, false));
             assertThat(health().node(2).orElseThrow().reason().code()).isEqualTo("waiting_for_another_run");
         } else {
@@ -128,7 +129,8 @@ class RunsTest {
         assertThat(issuesADayLater()).singleElement().asString().contains("last served as node 1");
 
         Duration timeout = TestSettings.TIMING.nodeTimeout();
-        long probeId = alpha.requestEpoch(2, 22, timeout, 0).remaining().orElseThrow().probeId();
+        long probeId =
+                alpha.requestEpoch(2, 22, timeout, 0).remaining().orElseThrow().probeId();
         alpha.requestEpoch(2, 22, timeout, probeId);
         assertThat(register(2, 23, 0, JOINING, "b").state().bootstrap().run()).isEqualTo("b");
     }
@@ -138,7 +140,8 @@ class RunsTest {
         alpha.ready(1, 11, 1, true);
     }
 
-    private RegisterNode.Registration register(int node, long incarnation, long memberOfEpoch, NodeRole role, String run) {
+    private RegisterNode.Registration register(
+            int node, long incarnation, long memberOfEpoch, NodeRole role, String run) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of()).inRun(run);
         return alpha.register(node, incarnation, memberOfEpoch, role, details);
     }
@@ -148,10 +151,18 @@ class RunsTest {
     }
 
     private List<Issue> issuesADayLater() {
-        return new ClusterIssues(new NamespaceName("alpha"), health(), alpha.policy, node -> alpha.now, alpha.now.plus(Duration.ofDays(1))).find(Set.of());
+        return new ClusterIssues(
+                        new NamespaceName("alpha"),
+                        health(),
+                        alpha.policy,
+                        node -> alpha.now,
+                        alpha.now.plus(Duration.ofDays(1)))
+                .find(Set.of());
     }
 
     private static void assertRefused(String reason, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(RefusedException.class, e -> assertThat(e.refusal().name()).isEqualTo(reason));
+        assertThatThrownBy(call::run).isInstanceOfSatisfying(RefusedException.class, e -> assertThat(
+                        e.refusal().name())
+                .isEqualTo(reason));
     }
 }

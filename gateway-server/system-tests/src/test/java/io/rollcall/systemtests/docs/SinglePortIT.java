@@ -3,12 +3,12 @@ package io.rollcall.systemtests.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GuideText;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.TestNetwork;
-import io.rollcall.server.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +112,8 @@ class SinglePortIT {
             assertThat(output(atSite(tenant, "rollcall namespace list --admin admin.json"), 3))
                     .contains(":8443", "403");
 
-            String token = find("(rollcall1\\.\\S+)", run(tenant, COMMANDS.get(1).replace("alpha", tenant)));
+            String token =
+                    find("(rollcall1\\.\\S+)", run(tenant, COMMANDS.get(1).replace("alpha", tenant)));
             assertThat(run(tenant, COMMANDS.get(2).replace("JOIN-TOKEN", token)))
                     .contains("enrolled node/1", "the key is still enrolled");
             boolean isJavaFirst = members.isEmpty();

@@ -1,13 +1,13 @@
 package io.rollcall.systemtests.enrollment;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.rollcall.server.testing.Checkout;
+import static org.awaitility.Awaitility.await;
+
 import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
-import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.WallClock;
@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts nodes whose clock is wrong, and then corrects the clock. */
@@ -100,9 +101,10 @@ class WrongClockIT {
                     assertThat(cli.run("status " + namespace).out()).contains("clock skew keeps node 1", direction));
             node.awaitText("clock");
             clock.step(gatewayOffset);
-            await().untilAsserted(() -> assertThat(cli.run("status " + namespace).out())
-                    .contains(namespace)
-                    .doesNotContain("clock"));
+            await().untilAsserted(
+                            () -> assertThat(cli.run("status " + namespace).out())
+                                    .contains(namespace)
+                                    .doesNotContain("clock"));
         } finally {
             gateway.clock().stepWallClock(gatewayOffset.negated());
         }

@@ -8,18 +8,17 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.ClusterStart;
 import io.rollcall.client.ClusterView;
-import io.rollcall.client.GatewayClient;
-import io.rollcall.client.NodeCredentials;
-import io.rollcall.client.NodeDescription;
 import io.rollcall.client.EpochFile;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
+import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.PythonClient;
 import io.rollcall.testing.TestPorts;
-import io.rollcall.server.testing.Checkout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +49,9 @@ class RunsIT {
 
     @BeforeEach
     void start() throws Exception {
-        builder = GatewayBuilder.in(dir).port(TestPorts.reserve()).options("--enroll-port=" + TestPorts.reserve(), AdminCli.TOKEN_OPTION);
+        builder = GatewayBuilder.in(dir)
+                .port(TestPorts.reserve())
+                .options("--enroll-port=" + TestPorts.reserve(), AdminCli.TOKEN_OPTION);
         startGateway();
         cli.ok("namespace create lab --bootstrap-policy when-empty");
     }
@@ -84,7 +85,9 @@ class RunsIT {
             assertThat(waiting.leaderId()).isEmpty();
             assertThatThrownBy(() -> second.awaitStart(Duration.ZERO))
                     .hasMessage("node 2 is still waiting for the end of run seed-1");
-            for (AdminCli.Result status : List.of(cli.ok("status lab --check"), AdminCli.run("status", "--credentials", credentials(1).toString()))) {
+            for (AdminCli.Result status : List.of(
+                    cli.ok("status lab --check"),
+                    AdminCli.run("status", "--credentials", credentials(1).toString()))) {
                 assertThat(status.out())
                         .startsWith("lab: healthy, 1 of 1 ready in run seed-1")
                         .containsPattern("joining +seed-2 .* waiting for another run");
@@ -92,7 +95,8 @@ class RunsIT {
 
             assertThatThrownBy(() -> first.update(address.run("seed-2"))).hasMessageContaining("cannot change the run");
             first.update(address.metadata(Map.of("round", "2")));
-            ClusterView running = first.awaitView(view -> view.nodes().get(1).metadata().containsKey("round"), TIMEOUT);
+            ClusterView running =
+                    first.awaitView(view -> view.nodes().get(1).metadata().containsKey("round"), TIMEOUT);
             assertThat(running.allNodes()).containsOnlyKeys(1);
 
             first.close();
@@ -113,8 +117,10 @@ class RunsIT {
         Random lengths = new Random(1);
         for (int run = 1; run <= RUNS; run++) {
             String prefix = "ready seed-" + run + " ";
-            await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> assertThat(lines(prefix)).hasSameSizeAs(survivors));
-            assertThat(lines(prefix)).containsOnly(prefix + "bootstrapped " + run, prefix + "joined " + run)
+            await().atMost(Duration.ofMinutes(3))
+                    .untilAsserted(() -> assertThat(lines(prefix)).hasSameSizeAs(survivors));
+            assertThat(lines(prefix))
+                    .containsOnly(prefix + "bootstrapped " + run, prefix + "joined " + run)
                     .containsOnlyOnce(prefix + "bootstrapped " + run);
             assertThat(cli.ok("status lab --check").out()).doesNotContain("warning:", "problem:");
 
@@ -140,7 +146,8 @@ class RunsIT {
 
     private ChildProcess startNode(int id, Path python) throws Exception {
         enroll(id).close();
-        List<String> arguments = new ArrayList<>(List.of(credentials(id).toString(), Integer.toString(TestPorts.reserve())));
+        List<String> arguments =
+                new ArrayList<>(List.of(credentials(id).toString(), Integer.toString(TestPorts.reserve())));
         IntStream.rangeClosed(1, RUNS).forEach(run -> arguments.add("seed-" + run));
         if (id % 2 == 0) {
             return ChildProcess.java(System.getProperty("java.class.path"), LoopingNode.class.getName(), arguments);
@@ -151,11 +158,16 @@ class RunsIT {
     }
 
     private List<String> lines(String prefix) {
-        return nodes.stream().flatMap(node -> node.lines().stream()).filter(line -> line.startsWith(prefix)).toList();
+        return nodes.stream()
+                .flatMap(node -> node.lines().stream())
+                .filter(line -> line.startsWith(prefix))
+                .toList();
     }
 
     private GatewayClient enroll(int id) throws Exception {
-        return GatewayClient.builder().enroll(gateway.token("lab", "node/" + id).format(), credentials(id)).build();
+        return GatewayClient.builder()
+                .enroll(gateway.token("lab", "node/" + id).format(), credentials(id))
+                .build();
     }
 
     private Path credentials(int id) {

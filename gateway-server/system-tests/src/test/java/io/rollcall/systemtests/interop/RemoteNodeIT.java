@@ -102,7 +102,8 @@ class RemoteNodeIT {
             String target = network.balancerAddress() + ":" + gateway.port();
             Path credentials = gateway.certs().namespace("alpha").nodeDirectory(3);
             List<String> command = new ArrayList<>(host.exec());
-            command.addAll(List.of(PythonClient.install(dir).toString(), "-c", program, target, credentials.toString()));
+            command.addAll(
+                    List.of(PythonClient.install(dir).toString(), "-c", program, target, credentials.toString()));
             try (ChildProcess service = register(host.exec(), gateway, 2, "--target=" + target, "--address=:5000");
                     ChildProcess member = run(host, gateway, Files.createDirectory(dir.resolve("volume")), target)) {
                 service.awaitLine("staying registered");

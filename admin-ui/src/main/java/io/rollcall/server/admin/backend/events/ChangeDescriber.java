@@ -158,7 +158,8 @@ final class ChangeDescriber {
     }
 
     private static Clause bootstrap(String method, Map<?, ?> fields) {
-        String epoch = "epoch " + fields.get("epoch") + (fields.containsKey("run") ? " (run " + fields.get("run") + ")" : "");
+        String epoch =
+                "epoch " + fields.get("epoch") + (fields.containsKey("run") ? " (run " + fields.get("run") + ")" : "");
         boolean isConfirmed = Boolean.TRUE.equals(fields.get("confirmed"));
         if (!fields.containsKey("bootstrap_node")) {
             if (isConfirmed) {

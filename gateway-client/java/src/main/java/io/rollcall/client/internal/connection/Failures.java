@@ -123,7 +123,10 @@ public final class Failures {
     public static boolean needsIntervention(GatewayException failure) {
         Status.Code code = Status.Code.valueOf(failure.code());
         return !failure.isTransient()
-                && (PERMANENT.contains(code) || code == Status.Code.UNAVAILABLE || failure.hasReason("EPOCH_UNKNOWN") || failure.hasReason("RUN_CONFLICT"));
+                && (PERMANENT.contains(code)
+                        || code == Status.Code.UNAVAILABLE
+                        || failure.hasReason("EPOCH_UNKNOWN")
+                        || failure.hasReason("RUN_CONFLICT"));
     }
 
     /** Returns whether the gateway refused a registration because of the node's address, capabilities or metadata. */

@@ -59,7 +59,8 @@ public final class Replies {
                 info.getJoining(),
                 info.getUnready(),
                 !info.getLeaderIneligible(),
-                ifSet(info.getClientVersion()), ifSet(info.getRun()));
+                ifSet(info.getClientVersion()),
+                ifSet(info.getRun()));
     }
 
     /** Converts a string field of the protocol, where an empty string means that the field is not set. */

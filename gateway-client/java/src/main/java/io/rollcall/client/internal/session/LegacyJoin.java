@@ -114,7 +114,8 @@ public final class LegacyJoin {
     }
 
     private Optional<Node> leaderIn(ClusterView view) {
-        return view.leader().filter(node -> node.epoch() == events.loop().current().epoch());
+        return view.leader()
+                .filter(node -> node.epoch() == events.loop().current().epoch());
     }
 
     private static Duration until(long deadline) {

@@ -81,7 +81,10 @@ public final class StartFinder {
      */
     public static String describeWait(ClusterView view, int nodeId, Optional<String> obstacle) {
         boolean hasBegun = view.bootstrapConfirmed() || view.bootstrapNodeId().isPresent();
-        if (hasBegun && view.find(nodeId).filter(self -> !self.run().equals(view.run())).isPresent()) {
+        if (hasBegun
+                && view.find(nodeId)
+                        .filter(self -> !self.run().equals(view.run()))
+                        .isPresent()) {
             return "the end of " + view.run().map(name -> "run " + name).orElse("the unnamed run")
                     + obstacle.map(text -> ", which is waiting for " + text).orElse("");
         }

@@ -152,7 +152,8 @@ public final class ViewAssembler {
                 bootstrap.getEpoch(),
                 bootstrap.hasBootstrapNodeId() ? OptionalInt.of(bootstrap.getBootstrapNodeId()) : OptionalInt.empty(),
                 bootstrap.getConfirmed(),
-                revision, Replies.ifSet(bootstrap.getRun()));
+                revision,
+                Replies.ifSet(bootstrap.getRun()));
     }
 
     private void checkProgress(Revision revision) {

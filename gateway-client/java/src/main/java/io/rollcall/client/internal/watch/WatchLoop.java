@@ -1,6 +1,5 @@
 package io.rollcall.client.internal.watch;
 
-import java.util.function.UnaryOperator;
 import io.grpc.Status;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,7 +63,11 @@ public final class WatchLoop {
     }
 
     /** @param filter derives the view that callers and listeners receive from that of the whole namespace */
-    public WatchLoop(RetryingCalls calls, UnaryOperator<ClusterView> filter, SessionScheduler scheduler, RandomGenerator random) {
+    public WatchLoop(
+            RetryingCalls calls,
+            UnaryOperator<ClusterView> filter,
+            SessionScheduler scheduler,
+            RandomGenerator random) {
         this.filter = filter;
         this.calls = calls;
         this.scheduler = scheduler;
@@ -144,8 +148,8 @@ public final class WatchLoop {
         }
         assembler.apply(message);
         if (!awaitsMoreParts && !message.hasProgress()) {
- filteredView = unfilteredView().map(filter).orElseThrow();
-}
+            filteredView = unfilteredView().map(filter).orElseThrow();
+        }
         subscriptions.forEach(Subscription::deliverView);
         canResume = true;
         backoff.reset();

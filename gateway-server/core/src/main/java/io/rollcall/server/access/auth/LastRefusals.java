@@ -1,6 +1,5 @@
 package io.rollcall.server.access.auth;
 
-import java.util.function.Predicate;
 import io.rollcall.server.access.auth.LastRefusal.Evidence;
 import io.rollcall.server.access.auth.LastRefusal.Stage;
 import io.rollcall.server.base.identity.Caller;
@@ -24,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

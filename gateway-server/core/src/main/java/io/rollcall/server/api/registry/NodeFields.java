@@ -1,7 +1,5 @@
 package io.rollcall.server.api.registry;
 
-import org.jspecify.annotations.Nullable;
-import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.server.base.error.Refusal;
@@ -13,12 +11,14 @@ import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.text.FieldRules;
+import io.rollcall.v1.RegisterNodeRequest;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates request fields before they are used. An invalid field is refused with {@link Refusal#BAD_FIELD} and a

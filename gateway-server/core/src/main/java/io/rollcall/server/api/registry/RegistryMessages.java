@@ -68,8 +68,10 @@ public record RegistryMessages(Leases leases, Clock clock) {
 
     /** Converts a namespace's bootstrap state. */
     public BootstrapState bootstrap(Bootstrap bootstrap) {
-        BootstrapState.Builder state =
-                BootstrapState.newBuilder().setEpoch(bootstrap.epoch()).setConfirmed(bootstrap.confirmed()).setRun(Objects.requireNonNullElse(bootstrap.run(), ""));
+        BootstrapState.Builder state = BootstrapState.newBuilder()
+                .setEpoch(bootstrap.epoch())
+                .setConfirmed(bootstrap.confirmed())
+                .setRun(Objects.requireNonNullElse(bootstrap.run(), ""));
         idOf(bootstrap.bootstrapNode()).ifPresent(state::setBootstrapNodeId);
         return state.build();
     }

@@ -91,11 +91,12 @@ public record RegistryService(
         NodeId id = NodeId.of(request.getNodeId());
         NamespaceName namespace = caller.namespace();
         NodeDetails details = NodeFields.details(
-                request.getIpAddress(),
-                request.getPort(),
-                request.getCapabilitiesList(),
-                request.getMetadataMap(),
-                request.getClientVersion()).inRun(NodeFields.run(request));
+                        request.getIpAddress(),
+                        request.getPort(),
+                        request.getCapabilitiesList(),
+                        request.getMetadataMap(),
+                        request.getClientVersion())
+                .inRun(NodeFields.run(request));
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(
                 request.getJoining(),

@@ -290,7 +290,9 @@ public final class ClusterHealth {
 
     /** Returns the nodes that wait for the end of the current run, ordered by ID (B10). */
     List<NodeHealth> waitingForAnotherRun() {
-        return notReady().filter(node -> node.reason() == NodeHealth.Reason.WAITING_FOR_ANOTHER_RUN).toList();
+        return notReady()
+                .filter(node -> node.reason() == NodeHealth.Reason.WAITING_FOR_ANOTHER_RUN)
+                .toList();
     }
 
     /** Returns the members that are not ready, without the nodes that join for the first time. */

@@ -1,6 +1,5 @@
 package io.rollcall.server.tenant.enroll;
 
-import io.rollcall.server.tenant.enroll.EnrollmentRequest.Proof;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.registry.Freshness;
@@ -8,6 +7,7 @@ import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.JoinProof;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.PodProof;
+import io.rollcall.server.tenant.enroll.EnrollmentRequest.Proof;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.RenewalProof;
 import io.rollcall.server.tenant.kubernetes.PodToken;
 import io.rollcall.server.tenant.state.EnrolledIdentity;

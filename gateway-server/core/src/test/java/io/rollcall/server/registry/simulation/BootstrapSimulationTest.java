@@ -1,6 +1,5 @@
 package io.rollcall.server.registry.simulation;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.base.identity.NodeId;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -69,7 +69,7 @@ class BootstrapSimulationTest {
 
         Trial(long seed, BootstrapPolicy policy, boolean hasDisks, int lastRun) {
             this.seed = seed;
- this.lastRun = lastRun;
+            this.lastRun = lastRun;
             this.hasDisks = hasDisks;
             this.random = new Random(new Random(seed).nextLong()); // Consecutive seeds start with similar numbers.
             this.gateway = new SimulatedGateway(policy, random);
@@ -135,7 +135,9 @@ class BootstrapSimulationTest {
                 restart(member, gateway.isReliable || !member.storage.hasBeenReady);
             } else if (member.session.isEvicted) {
                 restart(member, false);
-            } else if (runOf(member) < lastRun && (member.storage.hasBeenReady || !member.isEligible) && random.nextInt(6) == 0) {
+            } else if (runOf(member) < lastRun
+                    && (member.storage.hasBeenReady || !member.isEligible)
+                    && random.nextInt(6) == 0) {
                 startNextRun(member); // A node that is not leader-eligible cannot repeat a run that it has missed.
             } else {
                 member.step(members, checker);
@@ -144,7 +146,8 @@ class BootstrapSimulationTest {
 
         /** The node moves on whether or not its deregistration arrives. */
         private void startNextRun(SimulatedMember member) {
-            RemoveNode removal = new RemoveNode(member.id, member.session.incarnation, RemoveNode.Kind.STOP, "", Instant.EPOCH);
+            RemoveNode removal =
+                    new RemoveNode(member.id, member.session.incarnation, RemoveNode.Kind.STOP, "", Instant.EPOCH);
             gateway.call(() -> gateway.commit(removal), reply -> {}, refusal -> {});
             restart(member, true);
             members.get(member.id.value()).session.run = Integer.toString(runOf(member) + 1);
@@ -190,7 +193,9 @@ class BootstrapSimulationTest {
             member.session.isIsolated = false;
             expireIf(member, node -> !node.session().incarnation().matches(member.session.incarnation));
             // The last run would otherwise never end, and keep late nodes from repeating their runs.
-            if (runOf(member) < lastRun && Integer.toString(lastRun).equals(gateway.state.bootstrap().run())) {
+            if (runOf(member) < lastRun
+                    && Integer.toString(lastRun)
+                            .equals(gateway.state.bootstrap().run())) {
                 startNextRun(member);
             }
             if (needsReset
@@ -207,7 +212,7 @@ class BootstrapSimulationTest {
             members.set(
                     member.id.value(),
                     new SimulatedMember(member.id, member.isEligible, hasDisks, port, storage, gateway, random));
- members.get(member.id.value()).session.run = member.session.run;
+            members.get(member.id.value()).session.run = member.session.run;
         }
 
         private void expireIf(SimulatedMember member, Predicate<Node> condition) {
@@ -252,7 +257,8 @@ class BootstrapSimulationTest {
         }
 
         private boolean isListedAndServing(SimulatedMember member) {
-            return member.storage.hasBeenReady && runOf(member) == lastRun
+            return member.storage.hasBeenReady
+                    && runOf(member) == lastRun
                     && holdsConfirmedCluster(member)
                     && gateway.state
                             .live(member.id)

@@ -1,6 +1,5 @@
 package io.rollcall.server.registry.simulation;
 
-import java.util.Objects;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.simulation.SimulatedMember.Cluster;
@@ -8,6 +7,7 @@ import io.rollcall.server.registry.simulation.SimulatedMember.Storage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,11 @@ final class SafetyChecker {
         Bootstrap after = gateway.state.bootstrap();
         boolean isAdopted = after.confirmed() && after.bootstrapNode() == null;
         require(!isAdopted || confirmed.containsKey(after.epoch()), "B7: a registry adopts only a confirmed cluster");
-        require(gateway.state.activeMembers().allMatch(node -> Objects.equals(node.details().run(), after.run())), "B10: all ready members belong to the epoch's run");
+        require(
+                gateway.state
+                        .activeMembers()
+                        .allMatch(node -> Objects.equals(node.details().run(), after.run())),
+                "B10: all ready members belong to the epoch's run");
         if (awaitsAdoption) {
             isExempt |= after.epoch() > confirmed.lastKey()
                     || (after.confirmed() && (!isAdopted || after.epoch() < confirmed.lastKey()));
@@ -90,7 +94,9 @@ final class SafetyChecker {
                         served.computeIfAbsent(storage.epoch, epoch -> storage.cluster)
                                 .equals(storage.cluster),
                         "B1: at most one cluster serves per epoch");
-                require(Objects.equals(storage.cluster.run(), member.session.run), "B10: a node serves only in a cluster of its own run");
+                require(
+                        Objects.equals(storage.cluster.run(), member.session.run),
+                        "B10: a node serves only in a cluster of its own run");
                 boolean holdsLease = gateway.state
                         .live(member.id)
                         .filter(node -> node.session().incarnation().matches(member.session.incarnation))

@@ -1,6 +1,5 @@
 package io.rollcall.server.registry.simulation;
 
-import java.util.Objects;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -31,7 +31,8 @@ final class SimulatedSession {
     boolean hasEpochEnded;
     final int port;
     /** The name of the run, which is set before the first step, or null for the unnamed run. */
-    @Nullable String run;
+    @Nullable
+    String run;
 
     /** Whether the process cannot reach the gateway. */
     boolean isCutOff;

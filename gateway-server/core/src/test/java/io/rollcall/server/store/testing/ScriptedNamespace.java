@@ -136,7 +136,11 @@ public final class ScriptedNamespace {
         add(new Change.BootstrapChanged(
                 next(),
                 new Bootstrap(
-                        state.bootstrap().epoch() + random.nextInt(3), bootstrapNode, random.nextBoolean(), false, null)));
+                        state.bootstrap().epoch() + random.nextInt(3),
+                        bootstrapNode,
+                        random.nextBoolean(),
+                        false,
+                        null)));
     }
 
     private static Session session(Random random) {
