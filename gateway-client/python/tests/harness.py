@@ -306,6 +306,7 @@ class Relay:
         self.on_data: Callable[[bytes], None] = lambda content: None
         self._lock = threading.Lock()
         self._open: Set[socket.socket] = set()
+        self._forgotten: Set[socket.socket] = set()
         self._is_open = True
         self._threads = [threading.Thread(target=self._accept, daemon=True)]
         self._threads[0].start()
@@ -356,7 +357,13 @@ class Relay:
                     if not content:
                         return
                     self.on_data(content)
-                    key.data.sendall(content)
+                    if first not in self._forgotten:
+                        key.data.sendall(content)
+
+    def forget(self) -> None:
+        """Drops all further data of the open connections, like a NAT that has lost its table. New connections work."""
+        with self._lock:
+            self._forgotten = set(self._open)
 
     def cut(self) -> None:
         """Closes all connections, and rejects new ones until restore() is called."""

@@ -1,15 +1,41 @@
 """Adds what grpcio lacks for TLS between nodes: a channel that reloads, and a check of the caller's SPIFFE ID."""
 
 import functools
+import math
 import ssl
 import threading
+import time
 import weakref
-from typing import Any, Callable, Dict, Optional
+from typing import Any, Callable, Dict, List, Optional, Sequence, Tuple
 
 import grpc
 
 from ._credentials import TlsMaterial
+from ._keepalive import keepalive_options
 from ._peer_files import PeerFiles
+
+# All times are in seconds. A ping waits behind the data of a large message, and grpcio also closes a busy connection
+# after a network outage of this length, so the timeout is generous.
+_PING_TIMEOUT = 20
+_CHANNEL_PING_INTERVAL = 10
+_SERVER_PING_INTERVAL = 30
+_MAX_SILENCE = 5.0
+_CONNECT_TIMEOUT = 20.0  # This is gRPC's own limit for a connection attempt.
+
+
+def channel_options(overrides: Sequence[Tuple[str, object]]) -> Dict[str, object]:
+    return keepalive_options(_CHANNEL_PING_INTERVAL, _PING_TIMEOUT, overrides)
+
+
+def server_options(overrides: Sequence[Tuple[str, object]]) -> List[Tuple[str, object]]:
+    options = {
+        # By default, a server disconnects a client that pings more often than every five minutes during a quiet call.
+        "grpc.http2.min_ping_interval_without_data_ms": _CHANNEL_PING_INTERVAL * 1000 // 2,
+        # Pings on an idle connection keep its flow in a NAT's table, and release the socket if the peer is gone.
+        "grpc.keepalive_permit_without_calls": 1,
+        **keepalive_options(_SERVER_PING_INTERVAL, _PING_TIMEOUT, overrides),
+    }
+    return list(options.items())
 
 
 def server_credentials(files: PeerFiles) -> grpc.ServerCredentials:
@@ -55,6 +81,31 @@ class PeerInterceptor(grpc.ServerInterceptor):
         return create(checked, handler.request_deserializer, handler.response_serializer)
 
 
+class FailureDetector:
+    """Decides from the outcomes of a channel's calls when to replace the channel. Not thread-safe.
+
+    If a NAT has forgotten the connection, missed deadlines are the only sign. They must continue for a while, because
+    a slow peer would otherwise receive a handshake per call, and none that takes longer than a deadline would complete.
+    """
+
+    def __init__(self) -> None:
+        self._responded_at: Optional[float] = None
+        self._silent_since = math.inf
+
+    def is_dead_after(self, code: grpc.StatusCode, started_at: float, now: float) -> bool:
+        """Records a completed call. The times are ``time.monotonic`` values."""
+        if code == grpc.StatusCode.UNAVAILABLE:
+            return True  # grpcio 1.51 can take minutes to reconnect a failed channel.
+        if code == grpc.StatusCode.DEADLINE_EXCEEDED:
+            self._silent_since = min(self._silent_since, started_at)
+            if self._responded_at is None:
+                return now - self._silent_since >= _CONNECT_TIMEOUT
+            return now - max(self._silent_since, self._responded_at) >= _MAX_SILENCE
+        if code != grpc.StatusCode.CANCELLED:
+            self._responded_at, self._silent_since = now, math.inf
+        return False
+
+
 class PeerChannel(grpc.Channel):
     """Starts each call on a channel that has the current credentials. Thread-safe.
 
@@ -67,6 +118,7 @@ class PeerChannel(grpc.Channel):
         self._lock = threading.RLock()  # The finalizer of a channel_ready_future may unsubscribe at any time.
         self._channel: Any = None
         self._material: Optional[TlsMaterial] = None
+        self._detector = FailureDetector()
         self._open: weakref.WeakSet[grpc.Channel] = weakref.WeakSet()
         self._subscribers: Dict[Callable[[Any], None], bool] = {}
         self._is_closed = False
@@ -79,18 +131,17 @@ class PeerChannel(grpc.Channel):
             if new is not self._material:
                 credentials = grpc.ssl_channel_credentials(new.ca_certificates, new.key, new.certificate)
                 self._channel, self._material = grpc.secure_channel(self._target, credentials, self._options), new
+                self._detector = FailureDetector()
                 self._open.add(self._channel)
                 for callback, try_to_connect in self._subscribers.items():
                     previous.unsubscribe(callback)
                     self._channel.subscribe(callback, try_to_connect)
             return self._channel
 
-    def _on_completion(self, channel: grpc.Channel, call: Optional[grpc.Call]) -> None:
-        # grpcio 1.51 can take minutes to reconnect a failed channel, so the next call creates a new one.
-        if call is not None and call.code() == grpc.StatusCode.UNAVAILABLE:
-            with self._lock:
-                if channel is self._channel:
-                    self._material = None
+    def _on_completion(self, channel: grpc.Channel, started_at: float, code: grpc.StatusCode) -> None:
+        with self._lock:
+            if channel is self._channel and self._detector.is_dead_after(code, started_at, time.monotonic()):
+                self._material = None  # The next call creates a new channel.
 
     def _method(self, kind: str, *args: Any, **kwargs: Any) -> "_Method":
         return _Method(self, lambda channel: getattr(channel, kind)(*args, **kwargs), kind.endswith("stream"))
@@ -133,15 +184,23 @@ class _Method:
 
     def _invoke(self, style: str, *args: Any, **kwargs: Any) -> Any:
         channel = self._owner._current()
+        record = functools.partial(self._owner._on_completion, channel, time.monotonic())
         try:
             result = getattr(self._bind(channel), style)(*args, **kwargs)
         except grpc.RpcError as e:
-            self._owner._on_completion(channel, e)
+            record(e.code())
             raise
         if self._returns_stream or style == "future":
             call = weakref.ref(result)  # A strong reference would keep grpcio from canceling an abandoned call.
-            if not result.add_callback(lambda: self._owner._on_completion(channel, call())):
-                self._owner._on_completion(channel, result)
+
+            def on_done() -> None:
+                if (completed := call()) is not None:
+                    record(completed.code())
+
+            if not result.add_callback(on_done):
+                on_done()
+        else:
+            record(grpc.StatusCode.OK)
         return result
 
     __call__ = functools.partialmethod(_invoke, "__call__")

@@ -14,7 +14,7 @@ from ._certificate import Certificate, parse
 from ._credentials import SPIFFE_ID, node_dns_name
 from ._hosts import canonical
 from ._peer_files import PeerFiles
-from ._peer_grpc import PeerChannel, PeerInterceptor, server_credentials
+from ._peer_grpc import PeerChannel, PeerInterceptor, channel_options, server_credentials, server_options
 from ._peer_ssl import PeerContext
 
 _parse = functools.lru_cache(maxsize=256)(parse)  # A gRPC server checks the certificate in every call.
@@ -47,8 +47,11 @@ class PeerTls:
 
         The other arguments are those of ``grpc.server``. A call by another identity fails with PERMISSION_DENIED before
         its request is deserialized. Raises RuntimeError if binding fails, and ValueError unless this client is a node.
+
+        The server accepts a keepalive ping every 5 s, and cancels the calls of a peer that has been silent for 50 s.
         """
         self._require_node()
+        arguments["options"] = server_options(arguments.get("options") or ())
         server = grpc.server(thread_pool, interceptors=[PeerInterceptor(self.node_id), *interceptors], **arguments)
         return server, server.add_secure_port(address, server_credentials(self._files))
 
@@ -57,6 +60,9 @@ class PeerTls:
 
         Calls fail with UNAVAILABLE if the server is not that node. After UNAVAILABLE, the next call connects without a
         backoff. A call keeps the credentials with which it started, so give ``wait_for_ready`` a timeout.
+
+        The channel reconnects when calls have only missed their deadlines for 5 s. During a call, it also sends a ping
+        every 10 s, which the server must permit. If the reply takes 20 s, the call fails with UNAVAILABLE.
         """
         name = node_dns_name(self._files.identity.namespace, _arguments.node_id("node_id", node_id))
         target = canonical(_arguments.text("address", address), default_port=0)
@@ -64,7 +70,7 @@ class PeerTls:
             "grpc.max_reconnect_backoff_ms": 1000,
             # The variables name the proxy that leads to the gateway, which usually refuses the ports of peers.
             "grpc.enable_http_proxy": int("grpc.http_proxy" in dict(options)),
-            **dict(options),
+            **channel_options(options),
             "grpc.use_local_subchannel_pool": 1,  # A new channel must not inherit the backoff of a failed one.
             "grpc.ssl_target_name_override": name,  # grpcio cannot check a server's SPIFFE ID.
         }
