@@ -136,7 +136,7 @@ class DeadConnectionsTest(GatewayCase):
             return request
 
         relay, _ = self.connect(wait)
-        # The relay would pass it on if the caller closed the connection first.
+        # The caller must not close the connection first, because the relay would then close the other side.
         with self.tls.grpc_channel(1, relay.target, options=[("grpc.keepalive_timeout_ms", 3_600_000)]) as channel:
             call = channel.unary_unary("/Peer/Echo").future(b"x")
             self.assertTrue(started.wait(TIMEOUT))

@@ -28,6 +28,7 @@ from rollcall import (
     SessionState,
     WatchListener,
 )
+from rollcall._calls import GET_STATS
 from rollcall._description import NodeDescription
 from rollcall._details import Details
 from rollcall._freshness import SearchSchedule
@@ -436,9 +437,11 @@ class SharedCasesTest(unittest.TestCase):
         return gateway
 
     def client_of_gateways(self, text):
-        resolved, balanced = {}, {}
+        resolved, balanced, self.gateways = {}, {}, []
         for target in text.split(", "):
-            ports = [self.gateway_in(state).port for state in re.split(" [+~] ", target)]
+            gateways = [self.gateway_in(state) for state in re.split(" [+~] ", target)]
+            self.gateways += gateways
+            ports = [gateway.port for gateway in gateways]
             resolved[ports[0]] = [f"127.0.0.1:{port}" for port in ports] if "+" in target else []
             if "~" in target:
                 balanced[f"dns:///localhost:{ports[0]}"] = itertools.cycle(f"localhost:{port}" for port in ports)
@@ -461,6 +464,46 @@ class SharedCasesTest(unittest.TestCase):
             self.assertRaisesRegex(GatewayError, "GATEWAY_BEHIND", client.leader)
         reads = (client.leader, client.nodes, client.stats, client.health)
         self.assertEqual([int(age)] * 4, [read().age for read in reads])
+
+    @cases("moved-watches")
+    @mock.patch("rollcall._backoff.INITIAL_BACKOFF", 0.01)
+    def test_watch_follows_the_calls_to_another_gateway(self, gateways, fault):
+        def has_moved():
+            with contextlib.suppress(GatewayError):
+                client._calls.call(GET_STATS, pb.GetStatsRequest(), next(timeouts))
+            return watch.view.revision.number == 2
+
+        client, timeouts = self.client_of_gateways(gateways), itertools.count(0.1, 0.02)
+        watch = client.watch()
+        eventually(lambda: watch.view, "the snapshot")
+        if fault == "stalled":
+            self.gateways[0].delay = None
+        else:
+            _refuse(self.gateways[0], "UNAVAILABLE", "NOT_OWNER")
+        eventually(has_moved, "the second gateway's view")
+
+    def test_watch_moves_only_to_a_gateway_that_serves_calls_and_no_connection_closes(self):
+        client, moved = self.client_of_gateways("1@0, 2@0"), mock.Mock()
+        with client._connections.preferred() as first:
+            first.track_stream(mock.Mock(), moved)
+        client.stats()
+        _refuse(self.gateways[0], "UNAVAILABLE", "NOT_OWNER")
+        self.gateways[1].refuse("RESOURCE_EXHAUSTED")
+        self.assertRaisesRegex(GatewayError, "RESOURCE_EXHAUSTED", client.stats)
+        moved.set.assert_not_called()
+        self.gateways[1].recover()
+        client.stats()
+        self.assertEqual((True, False), (moved.set.called, first.is_retired))
+
+    def test_failback_does_not_keep_checking_a_failed_connection(self):
+        client = self.client_of_gateways("1@0 ~ 3@0, 2@0")
+        _refuse(self.gateways[0], "UNAVAILABLE", "NOT_OWNER")
+        for _ in range(2):
+            self.assertEqual(2, client.leader().revision.number)
+            client._connections._failback_timer.cancel()
+            with mock.patch("rollcall._calls._HEALTH_CHECK_TIMEOUT", TIMEOUT):
+                client._connections._try_failback()
+        self.assertEqual(3, client.leader().revision.number)
 
     @cases("stale-everywhere")
     def test_r2_client_with_only_stale_targets_searches_rarely_and_finds_a_recovery(self, duration, minimum, maximum):

@@ -210,6 +210,7 @@ class Calls:
             self.connections.discard_unanswered()
         connection.missed_deadlines = 0
         self._failing_since = None
+        self.connections.move_watches_to(connection)
         revision = Revision._of(reply)
         previous = self.position.advance(revision)
         with self._lock:

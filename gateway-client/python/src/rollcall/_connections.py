@@ -14,6 +14,7 @@ from ._backoff import jitter
 from ._credentials import Identity, NodeCredentials, TlsMaterial, Token, Validity
 from ._errors import CredentialsError, GatewayError
 from ._hosts import Endpoint, HostAddresses, address
+from ._keepalive import keepalive_options
 from ._proxy import channel_options, proxy_for
 
 _log = logging.getLogger("rollcall")
@@ -22,11 +23,7 @@ FAILBACK_DELAY_SECONDS = 300.0
 _OPTIONS = [
     # Send a keepalive ping every 30 s while a call is open, so that a watch detects a dead gateway. The interval must
     # be at least 10 s, because the gateway does not permit more frequent pings.
-    ("grpc.keepalive_time_ms", 30_000),
-    ("grpc.keepalive_timeout_ms", 10_000),
-    # Allow unlimited pings. By default, gRPC stops after two pings unless the client sends data in between. A client
-    # that only watches sends no data, so its pings would stop.
-    ("grpc.http2.max_pings_without_data", 0),
+    *keepalive_options(interval=30, timeout=10).items(),
     ("grpc.max_receive_message_length", 16 << 20),
     ("grpc.service_config_disable_resolution", 1),
     ("grpc.enable_retries", 0),
@@ -67,7 +64,7 @@ class Connection:
         self._token = token
         self._lock = threading.Lock()
         self._calls = 0
-        self._streams: Set[grpc.Call] = set()
+        self._streams: Dict[grpc.Call, Optional[threading.Event]] = {}
         self._is_retired = False
 
     @property
@@ -107,17 +104,26 @@ class Connection:
         if is_last:
             self.channel.close()
 
-    def track_stream(self, stream: grpc.Call) -> None:
-        """Registers a stream so that :meth:`retire` cancels it."""
+    def track_stream(self, stream: grpc.Call, moved: Optional[threading.Event] = None) -> None:
+        """Registers a stream so that :meth:`retire` cancels it. A watch passes ``moved``; see :meth:`move_watches`."""
         with self._lock:
-            self._streams.add(stream)
+            self._streams[stream] = moved
             retired = self._is_retired
         if retired:
             stream.cancel()
 
     def untrack_stream(self, stream: grpc.Call) -> None:
         with self._lock:
-            self._streams.discard(stream)
+            self._streams.pop(stream, None)
+
+    def move_watches(self) -> None:
+        """Sets each watch's event and cancels its stream, so that the watch resumes on the preferred connection."""
+        with self._lock:
+            streams = list(self._streams.items())
+        for stream, moved in streams:
+            if moved is not None:
+                moved.set()
+                stream.cancel()
 
     def retire(self) -> None:
         """Cancels the connection's streams, and closes the connection once its unary calls have completed."""
@@ -351,6 +357,19 @@ class Connections:
         for connection in left:
             connection.retire()
 
+    def move_watches_to(self, connection: Connection) -> None:
+        """Moves all watches to a connection that has just served a call, if it is the preferred one.
+
+        A watch has no deadline, so it relies on the heartbeats and calls beside it to detect a frozen gateway. The
+        other connections stay open, because returning to a gateway that was only slow must not cost a handshake.
+        """
+        with self._lock:
+            if self._open.get(self._preferred_endpoint()) is not connection:
+                return
+            others = [each for each in self._open.values() if each is not connection]
+        for other in others:
+            other.move_watches()
+
     def dial_alternatives_to(self, connection: Connection) -> List[Connection]:
         """Creates a connection to each other address. The caller must retire each or pass it to :meth:`switch_to`.
 
@@ -406,6 +425,9 @@ class Connections:
                     previous = self._open.pop(self._preferred_endpoint(), None)
                     self._preferred, self._alternatives = 0, []
             else:
+                if self._preferred != 0:
+                    # The connection may be dead, and grpcio sends no pings between the checks that would reveal it.
+                    previous = self._open.pop(primary.endpoint, None)
                 self._schedule_failback()
         if previous is not None:
             previous.retire()

@@ -28,7 +28,7 @@ def channel_options(overrides: Sequence[Tuple[str, object]]) -> Dict[str, object
 
 
 def server_options(overrides: Sequence[Tuple[str, object]]) -> List[Tuple[str, object]]:
-    options = {
+    options: Dict[str, object] = {
         # By default, a server disconnects a client that pings more often than every five minutes during a quiet call.
         "grpc.http2.min_ping_interval_without_data_ms": _CHANNEL_PING_INTERVAL * 1000 // 2,
         # Pings on an idle connection keep its flow in a NAT's table, and release the socket if the peer is gone.

@@ -425,7 +425,8 @@ class WatchStream:
             stream = self._calls.watch(connection, request)
             with self._lock:
                 self._stream = stream
-            connection.track_stream(stream)
+            moved = threading.Event()
+            connection.track_stream(stream, moved)
             try:
                 if self._closed.is_set():
                     stream.cancel()
@@ -441,6 +442,9 @@ class WatchStream:
             except grpc.RpcError as e:
                 if self._closed.is_set():
                     return
+                if moved.is_set():
+                    reason = f"gateway {connection.target}: calls have failed; moving the watch to another connection"
+                    raise GatewayError(reason, "UNAVAILABLE") from e
                 raise self._calls.record_failure(connection, e) from e
             finally:
                 stream.cancel()

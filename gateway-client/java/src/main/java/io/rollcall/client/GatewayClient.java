@@ -292,7 +292,7 @@ public final class GatewayClient implements AutoCloseable {
      * Returns a gRPC channel for calling the gateway's other services, such as Envoy's discovery service (xDS). Calls
      * on the channel use this client's certificate and token, and are canceled when the client is closed. Failed calls
      * are not retried, but after an UNAVAILABLE error, the following call goes to the next gateway address. When the
-     * client certificate is renewed, the client reconnects, and open streams fail with UNAVAILABLE.
+     * client moves to another connection, after a renewal or a failover, open streams fail with UNAVAILABLE.
      */
     public Channel channel() {
         return new GatewayChannel(context);

@@ -16,6 +16,7 @@ import io.grpc.Status;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.ChannelPool;
 import io.rollcall.client.internal.connection.Dialer;
+import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.PlaintextDialer;
 import io.rollcall.client.internal.connection.ReadPosition;
 import io.rollcall.client.internal.connection.Reads;
@@ -23,13 +24,17 @@ import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.credentials.SpiffeId;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
+import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.Position;
+import io.rollcall.v1.WatchNodesRequest;
+import io.rollcall.v1.WatchNodesResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -216,6 +221,54 @@ class FreshReadsTest {
                         client.stats().age(),
                         client.health().age()))
                 .containsOnly(Duration.ofSeconds(age));
+    }
+
+    @ParameterizedTest
+    @SharedCases("moved-watches")
+    void watchAndRawStream_followTheCallsToAnotherGateway(String description, String fault) {
+        connect(description);
+        ClusterWatch watch = watch(view -> {});
+        await().until(() -> watch.view().isPresent());
+        Iterator<WatchNodesResponse> raw = openRawStream();
+        if (fault.equals("stalled")) {
+            gateways.get(0).stall();
+        } else {
+            gateways.get(0).fail();
+        }
+
+        AtomicLong timeoutMillis = new AtomicLong(100); // The timeout grows until it suffices on a slow machine.
+        await().ignoreException(GatewayException.class).until(() -> {
+            GatewayChannel.callsOf(client.channel())
+                    .call(
+                            GatewayServiceGrpc.getGetStatsMethod(),
+                            GetStatsRequest.getDefaultInstance(),
+                            Duration.ofMillis(timeoutMillis.getAndAdd(20)));
+            return watch.view().orElseThrow().revision().number() == 2;
+        });
+
+        assertThatThrownBy(raw::next).hasMessageContaining("UNAVAILABLE: the client switched to a new connection");
+    }
+
+    @Test
+    void stream_staysOpen_whileNoOtherGatewayServesCalls() {
+        connect("1@0, 2@0");
+        Iterator<WatchNodesResponse> raw = openRawStream();
+        gateways.get(0).fail();
+        gateways.get(1).refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED");
+
+        assertThatThrownBy(client::stats).hasMessageContaining("RATE_EXCEEDED");
+
+        advance(gateways.get(0), 1);
+        assertThat(raw.next().getRevision()).isEqualTo(2);
+    }
+
+    /** Opens a stream in the same way as an xDS client, and consumes its snapshot. */
+    private Iterator<WatchNodesResponse> openRawStream() {
+        Iterator<WatchNodesResponse> stream = GatewayServiceGrpc.newBlockingStub(client.channel())
+                .withDeadlineAfter(Eventually.TIMEOUT.multipliedBy(2))
+                .watchNodes(WatchNodesRequest.getDefaultInstance());
+        assertThat(stream.next().getSnapshot().getComplete()).isTrue();
+        return stream;
     }
 
     @ParameterizedTest

@@ -253,6 +253,22 @@ public final class ChannelPool implements AutoCloseable {
         all.stream().filter(other -> other != server).forEach(ServerChannel::stopConnecting);
     }
 
+    /**
+     * Moves all watches to a channel that has just served a call, if it is the preferred one. A watch has no deadline,
+     * so it relies on the heartbeats and calls beside it to detect a frozen gateway. The other channels stay open,
+     * because returning to a gateway that was only slow must not cost a handshake.
+     */
+    void moveWatchesTo(ServerChannel server) {
+        List<ServerChannel> all;
+        synchronized (this) {
+            if (channels.get(preferredTarget()) != server) {
+                return;
+            }
+            all = List.copyOf(channels.values());
+        }
+        all.forEach(channel -> channel.moveWatchesTo(server));
+    }
+
     /** Closes a channel, so that the next call to its address opens a connection that may reach another gateway. */
     void discard(ServerChannel server) {
         synchronized (this) {

@@ -48,7 +48,7 @@ public final class GatewayChannel extends Channel {
     /**
      * Wraps a call so that its error status explains which credential file or address needs fixing. If the call is a
      * stream, it is canceled when the client replaces the underlying connection, for example after a certificate
-     * renewal.
+     * renewal or a failover.
      */
     private final class Call<Q, R> extends SimpleForwardingClientCall<Q, R> {
         private final ServerChannel server;
@@ -92,7 +92,7 @@ public final class GatewayChannel extends Channel {
         public void start(Listener<R> listener, Metadata headers) {
             super.start(new ResponseListener(listener), headers);
             if (isStream) {
-                server.registerStream(canceler);
+                server.registerWatch(canceler);
                 if (isClosed) { // If the stream closed before being registered, onClose() had nothing to unregister.
                     server.unregisterStream(canceler);
                 }
@@ -106,7 +106,7 @@ public final class GatewayChannel extends Channel {
 
             @Override
             public void onMessage(R message) {
-                calls.recordResponse(server);
+                calls.recordSuccess(server);
                 super.onMessage(message);
             }
 

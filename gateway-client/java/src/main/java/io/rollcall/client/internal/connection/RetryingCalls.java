@@ -2,6 +2,7 @@ package io.rollcall.client.internal.connection;
 
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
@@ -23,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -218,7 +220,7 @@ public final class RetryingCalls {
      * observers.
      */
     public void recordResponse(ServerChannel server, Message reply) {
-        recordResponse(server);
+        recordSuccess(server);
         Revision revision = Replies.revision(reply);
         String previous = position.advance(revision).getRegistryId();
         if (!previous.isEmpty() && !previous.equals(revision.registryId())) {
@@ -232,8 +234,13 @@ public final class RetryingCalls {
         observers.forEach(observer -> observer.onReply(revision, reply));
     }
 
-    /** Records that the gateway responded, without notifying the revision observers. */
-    void recordResponse(ServerChannel server) {
+    /** Records that the gateway sent a message, without notifying the revision observers. */
+    void recordSuccess(ServerChannel server) {
+        recordResponse(server);
+        pool.moveWatchesTo(server);
+    }
+
+    private void recordResponse(ServerChannel server) {
         server.recordResponse();
         pool.stopConnectingToOthers(server);
         pool.probePrimaryIfDue();
@@ -276,7 +283,7 @@ public final class RetryingCalls {
      * Opens a watch stream without a deadline, and passes each message to {@code consumer} until the gateway closes
      * the stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
      * cancels the stream. If a message reports stale state and another gateway is fresher, the stream fails, and the
-     * next attempt uses that gateway.
+     * next attempt uses that gateway. The same happens when calls have failed over to another connection.
      *
      * @param firstMessageTimeout how long to wait for the first message
      * @throws GatewayException if the stream broke or was refused. If the address was unavailable or sent no message in
@@ -288,15 +295,20 @@ public final class RetryingCalls {
         CallOptions options = server.withToken(CallOptions.DEFAULT);
         Context.CancellableContext call = Context.current().withCancellation();
         Context previous = call.attach();
-        Runnable canceler = () -> call.cancel(null);
+        AtomicBoolean isMoved = new AtomicBoolean();
+        Runnable canceler = () -> {
+            isMoved.set(!server.isRetired());
+            call.cancel(null);
+        };
         // gRPC reports a cancellation whose cause is a TimeoutException as DEADLINE_EXCEEDED.
         Future<?> timeout = SharedThreads.INSTANCE.schedule(
                 () -> call.cancel(new TimeoutException("the stream delivered no message")),
                 firstMessageTimeout.toNanos());
-        server.registerStream(canceler);
         try {
+            Channel channel = server.channel();
+            server.registerWatch(canceler);
             Iterator<R> replies = ClientCalls.blockingServerStreamingCall(
-                    server.channel(), method, options, Reads.notBefore(position.get(), request));
+                    channel, method, options, Reads.notBefore(position.get(), request));
             while (replies.hasNext()) {
                 R reply = replies.next();
                 timeout.cancel(false);
@@ -309,6 +321,10 @@ public final class RetryingCalls {
                 }
             }
         } catch (StatusRuntimeException e) {
+            if (isMoved.get() && e.getStatus().getCode() == Status.Code.CANCELLED) {
+                throw Failures.from(Status.UNAVAILABLE.withDescription(
+                        "gateway " + server + ": calls have failed; moving the watch to another connection"));
+            }
             throw recordFailure(server, e);
         } finally {
             timeout.cancel(false);

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.GatewayException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +34,8 @@ public final class ServerChannel {
     private final Dialer dialer;
     private final AtomicInteger missedDeadlines = new AtomicInteger();
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
+    /** The streams that follow the client's calls, each with the gRPC channel on which it runs. */
+    private final Map<Runnable, ManagedChannel> watches = new ConcurrentHashMap<>();
     /** The gRPC channels that were replaced by {@link #reconnect} and may still have calls in flight. */
     private final Set<ManagedChannel> replaced = ConcurrentHashMap.newKeySet();
 
@@ -206,8 +209,28 @@ public final class ServerChannel {
         }
     }
 
+    /** Like {@link #registerStream}, but {@link #moveWatchesTo} also cancels the stream. Follows {@link #channel}. */
+    void registerWatch(Runnable canceler) {
+        watches.put(canceler, channel);
+        registerStream(canceler);
+    }
+
     public void unregisterStream(Runnable canceler) {
         streams.remove(canceler);
+        watches.remove(canceler);
+    }
+
+    /**
+     * Cancels the watches that do not run on the destination's connection, if that connection is ready. The destination
+     * may be this channel, whose watches stay on the previous connection after a {@link #reconnect}.
+     */
+    void moveWatchesTo(ServerChannel destination) {
+        watches.forEach((canceler, used) -> {
+            ManagedChannel next = destination.channel;
+            if (used != next && next.getState(false) == ConnectivityState.READY && watches.remove(canceler, used)) {
+                canceler.run();
+            }
+        });
     }
 
     public boolean isRetired() {

@@ -117,14 +117,14 @@ class ChannelPoolTest {
             recorded.recordFailure(slow, Status.Code.DEADLINE_EXCEEDED, false);
             CompletableFuture<Boolean> closed = connect(two.preferred());
             try (Socket unused = silent.accept()) {
-                recorded.recordResponse(slow); // This late response must not close the preferred connection.
+                recorded.recordSuccess(slow); // This late response must not close the preferred connection.
                 recorded.recordFailure(two.preferred(), Status.Code.DEADLINE_EXCEEDED, false);
                 assertThat(closed).isNotDone();
 
                 if (isRefusal) {
                     recorded.recordFailure(slow, Status.Code.RESOURCE_EXHAUSTED, false);
                 } else {
-                    recorded.recordResponse(slow);
+                    recorded.recordSuccess(slow);
                 }
                 await().until(closed::isDone);
             }
@@ -138,7 +138,7 @@ class ChannelPoolTest {
         ServerChannel first = pool.preferred();
         connect(first).join();
         if (hadResponded) {
-            calls.recordResponse(first);
+            calls.recordSuccess(first);
         }
         calls.recordFailure(first, Status.Code.UNAVAILABLE, isBehind);
         connect(pool.preferred()).join();

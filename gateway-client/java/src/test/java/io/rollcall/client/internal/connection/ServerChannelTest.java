@@ -131,6 +131,24 @@ class ServerChannelTest {
         assertThat(broken).succeedsWithin(Eventually.TIMEOUT);
     }
 
+    @Test
+    void watch_onAReplacedConnection_movesOnlyOnceTheNewOneIsReady() {
+        AtomicInteger cancellations = new AtomicInteger();
+        call();
+        server.registerWatch(cancellations::incrementAndGet);
+        server.moveWatchesTo(server);
+        missTwoDeadlines();
+        server.moveWatchesTo(server);
+        assertThat(cancellations).hasValue(0);
+
+        call();
+        await().untilAsserted(() -> {
+            server.moveWatchesTo(server);
+            assertThat(cancellations).hasValue(1);
+        });
+        assertThat(connections).hasValue(2);
+    }
+
     /** Replaces the gateway with a listener that never responds. */
     private ServerSocket listenSilently() {
         gateway.close();
