@@ -7,10 +7,15 @@ from typing import NamedTuple
 
 import gossip
 from pysyncobj import SyncObj, SyncObjConf, SyncObjConsumer, replicated
+from reachability import ADVICE
 
 CAPABILITY = "gossip-learning"
 ROUND_TIMEOUT = 5.0
 """The seconds after which the leader stops waiting for the slow participants of a round."""
+
+
+class JoinError(Exception):
+    """The node's epoch or session has ended before the group added the node."""
 
 
 class Round(NamedTuple):
@@ -42,32 +47,35 @@ class Rounds(SyncObjConsumer):
 
 
 class Group:
-    """This node's part of the Raft group. The constructor waits until the node has created or joined the group."""
+    """This node's part of the Raft group."""
 
-    def __init__(self, member, tls, address, directory, round_interval):
+    def __init__(self, member, address, directory, round_interval):
         self._member, self._address, self._round_interval = member, address, round_interval
         self._proposed, self._proposed_at = None, -math.inf
         # Rollcall lists the live nodes, but Raft must also count the members that are down. They are kept on disk.
         self._members_file = directory / "members.json"
         self.members = []
 
+    def start(self, tls, listen_address, timeout):
+        """Creates or joins the group. Raises TimeoutError if it has not added this node after timeout seconds."""
+        member, address = self._member, self._address
         start = member.wait_for_start()
         if self._members_file.exists():
             self.members = json.loads(self._members_file.read_text())
         else:
-            self._store_members([address] if start.is_bootstrap else self._wait_until_added(tls, start))
+            self._store_members([address] if start.is_bootstrap else self._wait_until_added(tls, start, timeout))
         if address not in self.members:
             raise SystemExit(f"A node cannot change its address, and {self._members_file} does not list {address}.")
 
         self._rounds = Rounds()
         settings = SyncObjConf(
             autoTick=False,
-            bindAddress=address,
+            bindAddress=listen_address,
             maxBindRetries=1,
             connectionRetryTime=0.1,
             appendEntriesUseBatch=False,
             dynamicMembershipChange=True,
-            journalFile=str(directory / "journal"),
+            journalFile=str(self._members_file.with_name("journal")),
             logCompactionMinEntries=math.inf,  # The example keeps the whole log, and needs no snapshots.
             logCompactionMinTime=math.inf,
         )
@@ -77,18 +85,21 @@ class Group:
         self._raft._SyncObj__raftCurrentTerm = self._raft._SyncObj__getCurrentLogTerm()
         member.report_ready(start)  # This comes last, so that a node that cannot open its Raft port is never ready.
 
-    def _wait_until_added(self, tls, start):
+    def _wait_until_added(self, tls, start, timeout):
         """Returns the group's members once they include this node.
 
         Raft must not start earlier, because a node that waits to be added raises its term and then unseats the leader.
         """
+        deadline = time.monotonic() + timeout
         while not self._member.has_ended(start):
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"The group has not added this node within {timeout:.0f} s. {ADVICE}")
             view = self._member.view
             for peer in gossip.fetch(tls, [(node.id, node.address) for node in view.ready_members] if view else []):
                 if self._address in peer["members"]:
                     return peer["members"]
             time.sleep(0.1)
-        raise SystemExit(f"The registration ended before this node joined. Delete {self._members_file.parent}.")
+        raise JoinError("The registration ended before this node joined.")
 
     def _store_members(self, members):
         if members != self.members:
@@ -117,6 +128,20 @@ class Group:
         ids = self._rounds.node_ids
         return [(ids[peer], peer) for peer in current.participants if peer in ids and peer != self._address]
 
+    def active_peers(self):
+        """Returns the node id and address of each other member that still sends heartbeats to Rollcall."""
+        others = set(self.members) - {self._address}
+        return [(node.id, node.address) for node in self._nodes() if node.status == "active" and node.address in others]
+
+    def have_all_finished(self, rounds):
+        nodes = self._nodes()
+        return bool(nodes) and all(int(node.metadata.get("round", 0)) >= rounds for node in nodes)
+
+    def _nodes(self):
+        """Returns the live nodes of this run, including those that are joining."""
+        view = self._member.view
+        return [node for node in view.nodes.values() if CAPABILITY in node.capabilities] if view else []
+
     def _lead(self, latest, is_current):
         """Begins the next round when it is due. A new leader begins a round immediately."""
         term = self._raft.raftCurrentTerm
@@ -135,8 +160,7 @@ class Group:
 
     def _add_one_node(self):
         """Adds a node that Rollcall lists. Raft allows one change at a time, so each round adds at most one node."""
-        view = self._member.view
-        for node in view.nodes.values() if view else []:
-            if CAPABILITY in node.capabilities and node.status == "active" and node.address not in self.members:
+        for node in self._nodes():
+            if node.status == "active" and node.address not in self.members:
                 self._raft.addNodeToCluster(node.address)
                 return

@@ -1,24 +1,31 @@
 """Runs one node until it is stopped or has finished, and prints a line of JSON for each round."""
 
 import argparse
+import contextlib
 import json
 import logging
+import math
 import random
 import signal
 import sys
+import tempfile
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import gossip
 import learning
 import numpy as np
-from coordination import CAPABILITY, Group
+from coordination import CAPABILITY, ROUND_TIMEOUT, Group, JoinError
 from pysyncobj import SyncObjException
+from reachability import ADVICE, Reachability
 
 from rollcall import CredentialsError, EpochEndedError, EpochFile, GatewayClient, GatewayError
 
 PEERS_PER_ROUND = 2
+STALL_TIMEOUT = 120.0
+"""The seconds without a round after which a node with --rounds gives up, so that it does not block the next run."""
 
 stopping = threading.Event()
 
@@ -26,17 +33,15 @@ stopping = threading.Event()
 class Learner:
     """Holds this node's data, which never leaves the node, and its model, which peers fetch."""
 
-    def __init__(self, tls, data, directory):
-        self._tls = tls
+    def __init__(self, data, directory):
         self._data = data
         self._checkpoint = directory / "weights.npy"
         is_restart = self._checkpoint.exists()
         self._weights = np.load(self._checkpoint) if is_restart else learning.train(learning.initial_weights(), data)
         self.model = {"round": 0, "before": self._weights.tolist(), "after": self._weights.tolist()}
 
-    def run_round(self, number, peers):
-        """Averages the model with those of a few random peers, and trains it. Returns the accuracy of the average."""
-        documents = gossip.fetch(self._tls, random.sample(peers, min(PEERS_PER_ROUND, len(peers))))
+    def run_round(self, number, documents):
+        """Averages the model with those in the peers' documents, and trains it. Returns the accuracy of the average."""
         # Use each peer's weights from before this round. Otherwise, the data of faster nodes would count for more.
         models = [peer["before" if peer["round"] == number else "after"] for peer in documents]
         average = learning.average([self._weights, *models])
@@ -48,41 +53,99 @@ class Learner:
         return learning.accuracy(average)
 
 
-def have_all_finished(view, rounds):
-    """A node must not leave earlier, because slower nodes need its vote for their last round."""
-    nodes = [node for node in view.nodes.values() if CAPABILITY in node.capabilities] if view else []
-    return bool(nodes) and all(int(node.metadata.get("round", 0)) >= rounds for node in nodes)
+class Node:
+    """Takes part in the group's rounds, and reports its progress and its readiness to Rollcall."""
+
+    def __init__(self, member, tls, directory, options):
+        self._member, self._tls, self._options = member, tls, options
+        self._learner = Learner(learning.training_data(member.node_id % options.parts, options.parts), directory)
+        self._group = Group(member, f"{options.host}:{options.port}", directory, options.round_interval)
+        self._reachability = Reachability()
+        self._worker = ThreadPoolExecutor(max_workers=1)
+        # Each round adds only one node, so the last node waits for a round per part.
+        self._timeout = STALL_TIMEOUT + options.parts * options.round_interval if options.rounds else math.inf
+
+    def join(self):
+        def document():
+            return {"run": self._options.run, "members": self._group.members, **self._learner.model}
+
+        address = f"{self._options.listen or self._options.host}:{self._options.port}"
+        gossip.serve(self._tls, address, document)
+        self._group.start(self._tls, address, self._timeout)
+
+    def train(self):
+        rounds, last_number = self._options.rounds, 0
+        trained_at = fetched_at = time.monotonic()
+        while not self._member.state.is_terminal:  # An outage of the gateway does not end the session.
+            if stopping.is_set():  # PySyncObj swallows a SystemExit that is raised while it decodes a message.
+                return
+            is_stalled = time.monotonic() - trained_at > self._timeout
+            # A finished node stays, because slower nodes need its vote for their last round.
+            if 0 < rounds <= last_number and (is_stalled or self._group.have_all_finished(rounds)):
+                self._finish()
+                return
+            if is_stalled:
+                raise TimeoutError(f"Most members have been down or unreachable for {self._timeout:.0f} s. {ADVICE}")
+            current = self._group.poll()
+            if current is not None and current.number != last_number:
+                self._run_round(current)
+                last_number = current.number
+                trained_at = fetched_at = time.monotonic()
+            elif time.monotonic() - fetched_at > self._options.round_interval + ROUND_TIMEOUT:
+                # A node that is also cut off from Raft gets no rounds, and would otherwise remain ready.
+                fetched_at = time.monotonic()
+                self._reachability.record_fetches(self._while_voting(self._fetch, self._group.active_peers()))
+                self._report_readiness()
+        sys.exit(f"Node {self._member.node_id} stops, because its session has ended: {self._member.state.name}")
+
+    def _run_round(self, current):
+        results = self._while_voting(self._fetch, self._group.peers(current))
+        accuracy = self._while_voting(self._learner.run_round, current.number, filter(None, results.values()))
+        self._group.finish(current.number)
+        self._reachability.record_round(results)
+        self._report_readiness()
+        self._member.update(metadata={"round": str(current.number), "accuracy": f"{accuracy:.1f}%"})
+        line = dict(node=self._member.node_id, round=current.number, leader=current.leader_id, accuracy=accuracy)
+        print(json.dumps(line) + "\n", end="", flush=True)  # One write keeps the lines of nodes apart.
+
+    def _fetch(self, peers):
+        """Returns the documents of a few random peers by address, with None for each failure."""
+        results = {}
+        for node_id, address in random.sample(peers, min(PEERS_PER_ROUND, len(peers))):
+            documents = gossip.fetch(self._tls, [(node_id, address)])
+            # A peer that has finished may already serve its next run at the same address.
+            results[address] = next((found for found in documents if found["run"] == self._options.run), None)
+        return results
+
+    def _while_voting(self, function, *arguments):
+        """Returns the result of a slow function, and keeps Raft running in the meantime."""
+        result = self._worker.submit(function, *arguments)
+        while not result.done():
+            self._group.poll()
+        return result.result()
+
+    def _report_readiness(self):
+        problem = self._reachability.problem
+        self._member.set_ready(not problem, reason=problem)
+
+    def _finish(self):
+        self._member.retire()  # Otherwise, Rollcall expects this node to return, and shows the cluster as down.
+        if self._options.parts > 1 and self._reachability.has_mostly_trained_alone:
+            sys.exit(
+                f"Node {self._member.node_id} has mostly trained alone, so do not use its result. "
+                f"Its peers started too late or were unreachable. {ADVICE}"
+            )
 
 
 def run(client, options):
-    address = f"{options.host}:{options.port}"
     tls = client.peer_tls()
-    learner = Learner(tls, learning.training_data(client.node_id % options.parts, options.parts), options.state)
-    with client.join(
-        options.host, options.port, capabilities=[CAPABILITY], epoch_file=EpochFile(options.state)
-    ) as member:
-        group = Group(member, tls, address, options.state, options.round_interval)
-        gossip.serve(tls, address, lambda: {"members": group.members, **learner.model})
-        last_number = 0
-        with ThreadPoolExecutor(max_workers=1) as worker:
-            while not member.state.is_terminal:  # An outage of the gateway does not end the session.
-                if stopping.is_set():  # PySyncObj swallows a SystemExit that is raised while it decodes a message.
-                    return
-                if 0 < options.rounds <= last_number and have_all_finished(member.view, options.rounds):
-                    member.retire()  # Otherwise, Rollcall expects this node to return, and shows the cluster as down.
-                    return
-                current = group.poll()
-                if current is None or current.number == last_number:
-                    continue
-                result = worker.submit(learner.run_round, current.number, group.peers(current))
-                while not result.done():
-                    group.poll()  # Raft must keep running while the node trains.
-                last_number, accuracy = current.number, result.result()
-                group.finish(current.number)
-                member.update(metadata={"round": str(current.number), "accuracy": f"{accuracy:.1f}%"})
-                line = dict(node=member.node_id, round=current.number, leader=current.leader_id, accuracy=accuracy)
-                print(json.dumps(line) + "\n", end="", flush=True)  # One write keeps the lines of nodes apart.
-        sys.exit(f"Node {member.node_id} stops, because its session has ended: {member.state.name}")
+    # A named run must not inherit a Raft log or a model, even from an earlier run of the same name.
+    storage = contextlib.nullcontext(options.state) if options.state else tempfile.TemporaryDirectory(prefix="gossip-")
+    cluster = {"epoch_file": EpochFile(options.state)} if options.state else {"run": options.run}
+    with storage as directory, client.join(options.host, options.port, capabilities=[CAPABILITY], **cluster) as member:
+        node = Node(member, tls, Path(directory), options)
+        node.join()
+        node.train()
 
 
 def stop(*_):
@@ -92,10 +155,13 @@ def stop(*_):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--gateway", required=True, help="the gateway's address, as HOST:PORT")
+    parser.add_argument("--gateway", help="the gateway's address, as HOST:PORT (default: that of the enrollment)")
     parser.add_argument("--credentials", required=True, help="the directory with this node's credentials")
-    parser.add_argument("--state", required=True, type=Path, help="the directory for this node's Raft log and model")
-    parser.add_argument("--host", help="this node's IPv4 address (default: that of the route to the gateway)")
+    mode = parser.add_mutually_exclusive_group(required=True)
+    mode.add_argument("--state", type=Path, help="the directory that keeps the Raft log and the model across restarts")
+    mode.add_argument("--run", help="the name of a run that keeps no state; needs the bootstrap policy when-empty")
+    parser.add_argument("--host", help="the IPv4 address to advertise (default: that of the route to the gateway)")
+    parser.add_argument("--listen", help="the IPv4 address to listen on, as in a container (default: that of --host)")
     parser.add_argument("--port", required=True, type=int, help="the port for Raft; gossip uses the next port")
     parser.add_argument("--parts", default=5, type=int, help="the number of parts into which the data is divided")
     parser.add_argument("--round-interval", default=1.0, type=float, help="the minimum duration of a round in seconds")
@@ -108,9 +174,9 @@ def main():
         with GatewayClient(options.gateway, options.credentials) as client:
             options.host = options.host or client.local_address()
             run(client, options)
-    except EpochEndedError as e:
-        sys.exit(f"{e}\nTo start again as a new node, delete {options.state}.")
-    except (CredentialsError, GatewayError, OSError, SyncObjException) as e:
+    except (EpochEndedError, JoinError) as e:
+        sys.exit(f"{e}\nTo start again as a new node, delete {options.state}." if options.state else str(e))
+    except (CredentialsError, GatewayError, OSError, SyncObjException, ValueError) as e:
         sys.exit(f"The node on port {options.port} has failed: {e}")
 
 

@@ -15,7 +15,8 @@ NODE_IDS = range(1, 6)
 
 def start_node(node_id, options, output):
     command = [sys.executable, str(Path(__file__).with_name("node.py")), f"--gateway={options.gateway}"]
-    command += [f"--credentials={options.credentials}/node-{node_id}", f"--state={options.state}/node-{node_id}"]
+    command += [f"--credentials={options.credentials}/node-{node_id}"]
+    command += [f"--state={options.state}/node-{node_id}" if options.run is None else f"--run={options.run}"]
     command += [f"--port={options.port + 2 * (node_id - 1)}", f"--parts={len(NODE_IDS)}", "--host=127.0.0.1"]
     command += [f"--rounds={options.rounds}"]
     # A separate session keeps Ctrl-C from reaching the node, which would otherwise be interrupted twice.
@@ -47,7 +48,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("credentials", help="the directory that contains the credentials node-1 to node-5")
     parser.add_argument("--gateway", default="localhost:8090", help="the gateway's address (default: %(default)s)")
-    parser.add_argument("--state", default="gossip-state", help="the nodes' storage directory (default: %(default)s)")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--state", default="gossip-state", help="the nodes' storage directory (default: %(default)s)")
+    mode.add_argument("--run", help="the name of a run that keeps no state; needs the bootstrap policy when-empty")
     parser.add_argument("--port", default=7100, type=int, help="the first of ten ports (default: %(default)s)")
     parser.add_argument("--rounds", default=0, type=int, help="finish when all nodes reach this round (default: never)")
     options = parser.parse_args()

@@ -21,12 +21,38 @@ from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, e2e, eventually,
 
 EXAMPLE = ROOT / "gateway-client" / "examples" / "gossip-learning"
 NODE_IDS = range(4)
-
-
-@unittest.skipUnless(
+needs_libraries = unittest.skipUnless(
     find_spec("numpy") and find_spec("pysyncobj"),
     "NumPy or PySyncObj is missing (on Debian or Ubuntu: apt-get install python3-numpy python3-pysyncobj)",
 )
+
+
+class ReachabilityTest(unittest.TestCase):
+    def test_readiness_and_the_final_result_follow_the_fetches(self):
+        # Each word is a round, in which + is a successful fetch, - is a failed one, and a dot means no peers.
+        # The second column has an R or a U for each round after which the node is ready or unready.
+        cases = {
+            "no peer ever": (". . . . . . .", "RRRRRRR", True),
+            "a slow start": (". . . . . . - + + + + + + +", "RRRRRRRRRRRRRR", False),
+            "peers that start too late": (". . . . . . ++", "RRRRRRR", True),
+            "no reachable peer": ("-- -- -- -- -- --", "RRRRUU", True),
+            "one reachable peer of many": ("+- -- +- -- -- +- --", "RRRRURU", True),
+            "one unreachable peer of two": ("+- +- +- +- +- +-", "RRRRRR", False),
+            "a brief outage": ("++ ++ ++ -- -- ++", "RRRRRR", False),
+            "a healed partition": ("++ ++ -- -- -- +- ++ ++", "RRRRURRR", False),
+            "a round without peers is no success": ("- - - - - . +", "RRRRUUR", True),
+        }
+        for name, (rounds, expected, is_alone) in cases.items():
+            with self.subTest(name):
+                reachability, states = runpy.run_path(str(EXAMPLE / "reachability.py"))["Reachability"](), ""
+                for word in rounds.split():
+                    documents = ({"round": 1} if sign == "+" else None for sign in word.strip("."))
+                    reachability.record_round(dict(zip(("a:1", "b:1"), documents)))
+                    states += "U" if reachability.problem else "R"
+                self.assertEqual((expected, is_alone), (states, reachability.has_mostly_trained_alone))
+
+
+@needs_libraries
 @e2e
 class GossipLearningTest(GatewayCase):
     def setUp(self):
@@ -37,12 +63,13 @@ class GossipLearningTest(GatewayCase):
         self.running = {}
         self.addCleanup(lambda: self.kill_nodes(*self.running))
 
-    def start_nodes(self, *node_ids):
+    def start_nodes(self, *node_ids, options=None):
         for node_id in node_ids:
             command = [sys.executable, "-B", str(EXAMPLE / "node.py"), f"--gateway={self.gateway.target}"]
-            command += [f"--credentials={self.node(node_id)}", f"--state={self.directory / str(node_id)}"]
+            command += [f"--credentials={self.node(node_id)}"]
+            command += options or [f"--state={self.directory / str(node_id)}"]
             command += [f"--port={self.first_port + 2 * node_id}", f"--parts={len(NODE_IDS)}", "--round-interval=0.05"]
-            environment = {**os.environ, "OPENBLAS_NUM_THREADS": "1"}
+            environment = {**os.environ, "OPENBLAS_NUM_THREADS": "1", "TMPDIR": str(self.directory)}
             with self.file(node_id, "out").open("w") as output, self.file(node_id, "err").open("w") as errors:
                 self.running[node_id] = subprocess.Popen(command, stdout=output, stderr=errors, env=environment)
 
@@ -95,11 +122,10 @@ class GossipLearningTest(GatewayCase):
 
         def models(order):
             parts = [example["learning"].training_data(part, 2) for part in (0, 1)]
-            nodes = [example["Learner"](None, part, Path(tempfile.mkdtemp(dir=self.directory))) for part in parts]
-            with mock.patch("gossip.fetch", lambda _, peers: [nodes[peer].model for peer in peers]):
-                for number in 1, 2:
-                    for index in order:
-                        nodes[index].run_round(number, [1 - index])
+            nodes = [example["Learner"](part, Path(tempfile.mkdtemp(dir=self.directory))) for part in parts]
+            for number in 1, 2:
+                for index in order:
+                    nodes[index].run_round(number, [nodes[1 - index].model])
             return [node.model for node in nodes]
 
         self.assertTrue(models([0, 1]) == models([1, 0]))
@@ -174,6 +200,39 @@ class GossipLearningTest(GatewayCase):
         self.await_leader(after_term=last_term)
         for node_id in NODE_IDS:
             self.assertGreater(self.results(node_id)[-1]["round"], last_round, "the rounds must continue")
+
+    @long_form
+    def test_nodes_of_the_next_run_wait_without_disturbing_the_current_run_and_start_from_nothing(self):
+        self.gateway = self.start(*self.OPTIONS, "--bootstrap-policy", "when-empty")
+        operator = self.operator(self.gateway)
+        self.start_nodes(0, 1, 2, options=["--run=first"])
+        self.await_rounds()
+        self.start_nodes(3, options=["--run=second"])
+        eventually(lambda: len(operator.nodes()) == 4, "the node of the second run has registered")
+        waiting = self.running.pop(3)
+        try:
+            # If the group had added the waiting node, two members would not be a majority.
+            self.await_rounds()
+            self.kill_nodes(0)
+            self.await_rounds()
+            self.start_nodes(0, options=["--run=first"])
+            self.await_rounds()
+            self.assertEqual([], self.results(3))
+
+            self.kill_nodes(0, 1, 2)
+            self.start_nodes(0, 1, 2, options=["--run=second"])
+        finally:
+            self.running[3] = waiting
+        self.await_rounds()
+        first = min((self.results(node_id)[0] for node_id in NODE_IDS), key=lambda result: result["round"])
+        self.assertEqual(1, first["round"])
+        self.assertLess(first["accuracy"], 60)
+
+    @long_form
+    def test_a_run_is_refused_with_advice_under_the_policy_once(self):
+        self.start_nodes(0, options=["--run=first"])
+        self.assertEqual(1, self.running[0].wait(TIMEOUT))
+        self.assertRegex(self.file(0, "err").read_text(), "has failed: .*when-empty")
 
     @long_form
     def test_one_command_trains_five_nodes_which_deregister_when_stopped_and_retire_when_finished(self):
