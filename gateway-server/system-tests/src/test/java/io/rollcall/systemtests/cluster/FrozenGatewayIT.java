@@ -119,11 +119,14 @@ class FrozenGatewayIT {
 
     private void startMembers(RunningGateway preferred, String suffix) throws IOException {
         ClusterMember member = join(client(enrollPreferring(preferred), targets));
-        members.put("Java" + suffix, id -> member.view().flatMap(view -> view.find(id)).isPresent());
+        members.put(
+                "Java" + suffix,
+                id -> member.view().flatMap(view -> view.find(id)).isPresent());
         Path script = Checkout.path("gateway-server/system-tests/src/test/resources/view_observer.py");
         Path sources = Checkout.path("gateway-client/python/src");
         for (var interpreter : INTERPRETERS.entrySet()) {
-            List<String> command = new ArrayList<>(List.of(interpreter.getValue().toString(), "-B", script.toString()));
+            List<String> command =
+                    new ArrayList<>(List.of(interpreter.getValue().toString(), "-B", script.toString()));
             command.add(enrollPreferring(preferred).toString());
             command.addAll(targets);
             ChildProcess node = open(ChildProcess.command(command, Map.of("PYTHONPATH", sources.toString())));
