@@ -17,7 +17,7 @@ from unittest import mock
 
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
 from rollcall import EpochEndedError, EpochFile, GatewayError, LeaderConflict, SessionState, aio
-from rollcall._calls import REPORT_READY, UPDATE_LEADER
+from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
 from rollcall._session_loop import SessionLoop
 from rollcall._start_finder import find_start
 from rollcall.v1 import gateway_pb2 as pb

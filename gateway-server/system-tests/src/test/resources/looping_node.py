@@ -7,17 +7,17 @@ import time
 from rollcall import GatewayClient
 
 
-def report_strangers(nodes, run):
+def check_peers(nodes, run):
     for node in nodes:
         if node.metadata["experiment"] != run:
-            print("stranger", node, "in", run, flush=True)
+            print("wrong peer", node, "in", run, flush=True)
 
 
 def take_part(client, port, run):
     with client.join("127.0.0.1", port, metadata={"experiment": run}, run=run) as member:
-        member.watch(listener=lambda view: report_strangers(view.all_nodes.values(), run))
+        member.watch(listener=lambda view: check_peers(view.all_nodes.values(), run))
         with member.start() as start:
-            report_strangers(start.members, run)
+            check_peers(start.members, run)
         print("ready", run, "bootstrapped" if start.is_bootstrap else "joined", start.epoch, flush=True)
         time.sleep(int(input()) / 1000)
 

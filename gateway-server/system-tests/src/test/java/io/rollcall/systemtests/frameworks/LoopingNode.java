@@ -40,18 +40,18 @@ final class LoopingNode {
     private static void takePart(GatewayClient client, int port, String run) throws InterruptedException {
         NodeDescription node = NodeDescription.of("127.0.0.1", port).run(run).metadata(Map.of("experiment", run));
         try (ClusterMember member = client.join(node)) {
-            member.watch(view -> reportStrangers(view.allNodes().values(), run));
+            member.watch(view -> checkPeers(view.allNodes().values(), run));
             ClusterStart start = member.awaitStart();
-            reportStrangers(start.members(), run);
+            checkPeers(start.members(), run);
             member.reportReady(start);
             System.out.println("ready " + run + (start.bootstrap() ? " bootstrapped " : " joined ") + start.epoch());
             Thread.sleep(INPUT.nextInt());
         }
     }
 
-    private static void reportStrangers(Collection<Node> nodes, String run) {
+    private static void checkPeers(Collection<Node> nodes, String run) {
         nodes.stream()
                 .filter(node -> !run.equals(node.metadata().get("experiment")))
-                .forEach(node -> System.out.println("stranger " + node + " in " + run));
+                .forEach(node -> System.out.println("wrong peer " + node + " in " + run));
     }
 }

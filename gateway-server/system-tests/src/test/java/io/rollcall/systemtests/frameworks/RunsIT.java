@@ -140,7 +140,7 @@ class RunsIT {
         for (ChildProcess node : survivors) {
             assertThat(node.exitCode()).isZero();
         }
-        assertThat(lines("stranger")).isEmpty();
+        assertThat(lines("wrong peer")).isEmpty();
         assertThat(cli.ok("status lab").out()).startsWith("lab: empty").contains("epoch " + RUNS);
     }
 
