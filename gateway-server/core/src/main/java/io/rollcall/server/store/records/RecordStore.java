@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   TRUST_CHUNK         alpha/SHA-256        ─▶ {"content": part of a large CRL, …}
  *   COOKIE_KEY          oidc                 ─▶ {"secret": …}
  *   NAMESPACE           alpha                ─▶ {"id": "k3…", "settings": …, "issued": …}
+ *   NAMESPACE_PREFIX    ml                   ─▶ {"namespaces": ["ml-ci", "ml-db"]}
+ *   TEAM                ml                   ─▶ {"id": "p7…", "max_namespaces": 10, …}
  *   JOIN_TOKEN          alpha/k3…/TOKEN-ID   ─▶ {"secret_hash": …, "uses": 1, …}
  *   ENROLLED_IDENTITY   alpha/k3…/node/3     ─▶ {"key": FINGERPRINT, …}
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
@@ -56,6 +58,8 @@ public interface RecordStore {
         TRUST_CHUNK(Scope.NAMESPACE),
         COOKIE_KEY(Scope.GATEWAY),
         NAMESPACE(Scope.NAMESPACE),
+        NAMESPACE_PREFIX(Scope.GATEWAY),
+        TEAM(Scope.GATEWAY),
         JOIN_TOKEN(Scope.NAMESPACE),
         ENROLLED_IDENTITY(Scope.NAMESPACE),
         ENROLLED_KEY(Scope.NAMESPACE),

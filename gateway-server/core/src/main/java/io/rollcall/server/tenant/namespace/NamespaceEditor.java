@@ -207,6 +207,7 @@ public final class NamespaceEditor {
             throws IOException, ChangeRefusedException {
         try {
             records.requireRoom();
+            records.teams().requireRoom(name.value());
             return by.and(newName.requireUnused(name));
         } catch (ChangeRefusedException e) {
             // If a concurrent request has created the namespace, the refusal would advise deleting its data.
@@ -277,8 +278,9 @@ public final class NamespaceEditor {
         Map<String, String> chunks = new HashMap<>();
         StoredTrust stored = StoredTrust.of(trust, chunks::put);
         String id = previous == null ? RandomIds.next(random) : previous.id();
+        String team = previous == null ? null : previous.team();
         return new Draft(
-                previous, new NamespaceRecord(trust.name().value(), id, source, settings, null, stored), chunks);
+                previous, new NamespaceRecord(trust.name().value(), id, team, source, settings, null, stored), chunks);
     }
 
     /** The first import accepts a bundle whose CAs have all expired, as {@code check-config} does, and raises an alarm. */

@@ -21,6 +21,10 @@ public record EnrollmentState(
         DamagedRecords damaged) {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentState.class);
 
+    public Teams teams() {
+        return namespaces.records().teams();
+    }
+
     /** Deletes the records that no longer have an effect. Blocks while it writes to the store. */
     public void prune() {
         try {

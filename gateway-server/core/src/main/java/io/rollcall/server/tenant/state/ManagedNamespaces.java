@@ -117,7 +117,7 @@ public record ManagedNamespaces(
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
         ManagedNamespace created = new ManagedNamespace(ref.name(), ref.id(), by.name(), now, settings, first, now);
-        return new NamespaceRecord(ref.name(), ref.id(), Source.API, own, created, null);
+        return new NamespaceRecord(ref.name(), ref.id(), null, Source.API, own, created, null);
     }
 
     private void replace(ManagedNamespace previous, ManagedNamespace next, List<Change> conditions) throws IOException {

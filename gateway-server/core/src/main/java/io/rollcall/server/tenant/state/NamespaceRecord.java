@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Everything that defines a namespace. This record is stored as JSON, so renaming a component changes the stored format.
  *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
+ * @param team the ID of the {@link Team} that owns the namespace, or null. Once it is set, it never changes.
  * @param issued the trust of a namespace whose credentials the gateway issues, or null
  * @param external the trust of a namespace with its own CA and token issuer, or null
  */
 public record NamespaceRecord(
         String name,
         String id,
+        @Nullable String team,
         Source source,
         NamespaceSettings settings,
         @Nullable ManagedNamespace issued,
@@ -50,11 +52,15 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord with(NamespaceSettings changed) {
-        return new NamespaceRecord(name, id, source, changed, issued, external);
+        return new NamespaceRecord(name, id, team, source, changed, issued, external);
     }
 
     public NamespaceRecord with(ManagedNamespace changed) {
-        return new NamespaceRecord(name, id, source, settings, changed, external);
+        return new NamespaceRecord(name, id, team, source, settings, changed, external);
+    }
+
+    NamespaceRecord withTeam(@Nullable String owner) {
+        return new NamespaceRecord(name, id, owner, source, settings, issued, external);
     }
 
     /** Estimates the memory that this record needs beyond the previous one, in bytes. May be negative. */
@@ -76,7 +82,7 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord retired() {
-        return new NamespaceRecord(name, id, Source.RETIRED, settings, issued, external);
+        return new NamespaceRecord(name, id, team, Source.RETIRED, settings, issued, external);
     }
 
     /** Returns the sorted keys of the namespace's section that differ from the previous record, or all if it is null. */

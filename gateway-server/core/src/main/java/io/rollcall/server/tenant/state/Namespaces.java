@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import static com.google.common.base.Preconditions.checkState;
 import static io.rollcall.server.tenant.state.StoredTrust.CHUNK_BYTES;
 
 import io.rollcall.server.access.limits.GatewayBudget;
@@ -23,8 +24,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ public final class Namespaces {
 
     private final StoredRecords<NamespaceRecord> records;
     private final StoredRecords<Chunk> chunks;
+    private final Teams teams;
     private final GatewayBudget budget;
     private final Clock clock;
 
@@ -53,6 +57,7 @@ public final class Namespaces {
             throws IOException {
         this.records = new StoredRecords<>(store, Kind.NAMESPACE, NamespaceRecord.class, listener);
         this.chunks = new StoredRecords<>(store, Kind.TRUST_CHUNK, Chunk.class);
+        this.teams = new Teams(store, records);
         this.budget = budget;
         this.clock = clock;
         // Chunks are charged separately, because they precede and outlast their record.
@@ -60,6 +65,10 @@ public final class Namespaces {
         records.meter((record, count) -> budget.of(record.name())
                 .addRecords(
                         (record.estimatedBytes() - CHUNK_BYTES * record.chunks().size()) * count));
+    }
+
+    public Teams teams() {
+        return teams;
     }
 
     public Optional<NamespaceRecord> find(String name) {
@@ -101,27 +110,50 @@ public final class Namespaces {
         return () -> payer.addRecords(-growth);
     }
 
-    /** Like {@link #put}, but first {@linkplain #reserve reserves} the memory. */
+    /**
+     * Like {@link #put}, but first {@linkplain #reserve reserves} the memory. A new namespace joins the team that owns
+     * its prefix, and is refused if that team is at its maximum.
+     */
     public void putIfRoom(
             @Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> contents, List<Change> others)
             throws IOException, ChangeRefusedException {
         Runnable release = reserve(previous, next);
         try {
-            put(previous, next, contents, others);
+            Teams.Write write = (team, changes) -> put(previous, next.withTeam(team), contents, others, changes);
+            if (next.source() == Source.FILE) {
+                teams.importNamespace(next.name(), write);
+            } else if (previous == null || previous.source() != Source.API) {
+                teams.addNamespace(next.name(), write);
+            } else {
+                put(previous, next, contents, others);
+            }
         } finally {
             release.run();
         }
     }
 
     /**
-     * Creates or replaces a record; see {@link StoredRecords#replace}.
+     * Replaces a record; see {@link StoredRecords#replace}.
      *
      * @param contents the chunks that {@link StoredTrust#of} has produced, or none if the trust is unchanged
      */
     public void put(
             @Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> contents, List<Change> others)
             throws IOException {
+        put(previous, next, contents, others, List.of());
+    }
+
+    /** @param withRecord the changes that accompany the write of the record, but not those of its chunks */
+    private void put(
+            @Nullable NamespaceRecord previous,
+            NamespaceRecord next,
+            Map<String, String> contents,
+            List<Change> others,
+            List<Change> withRecord)
+            throws IOException {
+        checkState(previous == null || Objects.equals(previous.team(), next.team()), "a namespace keeps its team");
         List<Change> conditions = new ArrayList<>(others);
+        conditions.addAll(withRecord);
         for (Map.Entry<String, String> content : contents.entrySet()) {
             String key = content.getKey();
             if (chunks.refresh(key).isEmpty()) {
@@ -153,8 +185,11 @@ public final class Namespaces {
     }
 
     /** Deletes a record, and thus any private keys, in one transaction with the other changes. */
-    public void remove(NamespaceRecord namespace, List<Change> others) throws IOException {
-        records.replace(namespace.name(), namespace, null, others);
+    public void remove(NamespaceRecord namespace, List<Change> others) throws IOException, ChangeRefusedException {
+        teams.removeNamespace(namespace.name(), (team, changes) -> {
+            List<Change> all = Stream.concat(others.stream(), changes.stream()).toList();
+            records.replace(namespace.name(), namespace, null, all);
+        });
     }
 
     /**

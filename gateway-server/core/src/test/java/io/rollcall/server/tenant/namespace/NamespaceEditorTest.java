@@ -508,7 +508,7 @@ class NamespaceEditorTest {
         ManagedNamespace issued = new ManagedNamespace(
                 "beta", "id", "ana", now, IssuanceRules.DEFAULT, List.of(Authority.of(1, "", "", "", now)), now);
         NamespaceRecord beta =
-                new NamespaceRecord("beta", "id", NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
+                new NamespaceRecord("beta", "id", null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
         gateway.records.put(null, beta, Map.of(), List.of());
         exhaust(gateway);
         KubernetesRule rule =

@@ -1,0 +1,47 @@
+package io.rollcall.server.tenant.state;
+
+import com.google.common.collect.Sets;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored names of the namespaces that share a {@linkplain Team#prefixOf prefix}, whether or not a team owns it.
+ *
+ * <p>A conditional write can only name records that the writer knows, so it cannot require that no other gateway has
+ * added a namespace. Each creation and deletion therefore changes this one record in the same transaction. The record
+ * is never cached, and is removed with its last name. It omits the namespaces of a configuration file, which only a
+ * single gateway can have, and whose import must work on a full disk.
+ *
+ * @param json the stored value, or null if no namespace has the prefix
+ */
+record PrefixIndex(String prefix, Set<String> names, @Nullable String json) {
+    private record Stored(List<String> namespaces) {}
+
+    static PrefixIndex read(RecordStore store, String prefix) throws IOException {
+        String json = store.get(Kind.NAMESPACE_PREFIX, prefix);
+        List<String> names = json == null
+                ? List.of()
+                : StoredRecords.fromJson(Kind.NAMESPACE_PREFIX, json, Stored.class)
+                        .namespaces();
+        return new PrefixIndex(prefix, Set.copyOf(names), json);
+    }
+
+    Change adding(String name) {
+        return replacedBy(Sets.union(names, Set.of(name)));
+    }
+
+    Change removing(String name) {
+        return replacedBy(Sets.difference(names, Set.of(name)));
+    }
+
+    Change replacedBy(Set<String> next) {
+        Stored sorted = new Stored(next.stream().sorted().toList());
+        return new Change(Kind.NAMESPACE_PREFIX, prefix, json, next.isEmpty() ? null : StoredRecords.toJson(sorted));
+    }
+}

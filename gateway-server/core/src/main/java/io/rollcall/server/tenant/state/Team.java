@@ -1,0 +1,38 @@
+package io.rollcall.server.tenant.state;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The owner of the namespaces whose records name its ID. Their names start with the team's name and a hyphen, but a
+ * name grants nothing. This record is stored as JSON, so renaming a component changes the stored format.
+ *
+ * @param id a random value that distinguishes this team from deleted ones of the same name
+ * @param maxNamespaces the number of namespaces at which the team can get no further one, from 0 to 1,000
+ */
+public record Team(String name, String id, int maxNamespaces) {
+    public static final int DEFAULT_MAX_NAMESPACES = 10;
+
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]{1,32}");
+
+    /** @throws IllegalArgumentException if the name or the maximum is invalid */
+    public Team {
+        checkArgument(isValidName(name), "a team's name has 1 to 32 characters from a-z and 0-9, and no hyphen");
+        checkArgument(
+                maxNamespaces >= 0 && maxNamespaces <= Namespaces.MAX_NAMESPACES,
+                "a team's maximum number of namespaces must be from 0 to %s",
+                Namespaces.MAX_NAMESPACES);
+    }
+
+    public static boolean isValidName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    /** Returns the part of a namespace's name before its first hyphen, if a team could have that name. */
+    public static Optional<String> prefixOf(String namespace) {
+        return Optional.of(namespace.substring(0, Math.max(0, namespace.indexOf('-'))))
+                .filter(Team::isValidName);
+    }
+}

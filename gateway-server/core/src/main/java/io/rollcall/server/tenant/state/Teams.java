@@ -1,0 +1,290 @@
+package io.rollcall.server.tenant.state;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import com.google.common.collect.Sets;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.NamespaceRecord.Source;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the teams, and assigns namespaces to them. Each decision is written on the condition that the team's record
+ * and its {@link PrefixIndex} are unchanged, so the maximum and the reserved prefix hold across gateways. The methods
+ * that throw {@link IOException} access the store, and the others never block. Thread-safe.
+ */
+public final class Teams {
+    /** An adoption is one transaction, and etcd accepts 128 operations in a transaction by default. */
+    static final int MAX_ADOPTED = 100;
+
+    /** A write is repeated only after another gateway's write has succeeded, and each gateway sends one at a time. */
+    private static final int MAX_ATTEMPTS = 100;
+
+    private final RecordStore store;
+    private final StoredRecords<Team> records;
+    private final StoredRecords<NamespaceRecord> namespaces;
+    private final Map<String, Team> byId = new ConcurrentHashMap<>();
+    private final Interner<PrefixLock> locks = Interners.newWeakInterner();
+
+    /** Orders a team's creation and a file's import, and keeps this gateway's requests from conflicting. */
+    private record PrefixLock(String prefix) {}
+
+    /** Writes a namespace's record, or its deletion, in one transaction with the given changes. */
+    @FunctionalInterface
+    public interface Write {
+        /** @param team the ID of the team that owns the namespace's prefix, or null */
+        void commit(@Nullable String team, List<Change> changes) throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface Decision {
+        void commit(@Nullable Team team, PrefixIndex index) throws IOException, ChangeRefusedException;
+    }
+
+    Teams(RecordStore store, StoredRecords<NamespaceRecord> namespaces) throws IOException {
+        this.store = store;
+        this.namespaces = namespaces;
+        this.records = new StoredRecords<>(store, Kind.TEAM, Team.class);
+        records.meter((team, count) -> {
+            if (count > 0) {
+                byId.put(team.id(), team);
+            } else if (!find(team.name()).equals(Optional.of(team))) {
+                byId.remove(team.id(), team);
+            }
+        });
+    }
+
+    public Optional<Team> find(String name) {
+        return records.get(name);
+    }
+
+    /** Like {@link #find}, but reads the store, so it includes a change that another gateway has just made. */
+    public Optional<Team> findLatest(String name) throws IOException {
+        return Team.isValidName(name) ? records.refresh(name) : Optional.empty();
+    }
+
+    public Optional<Team> findById(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
+    /** Returns all teams, ordered by name. */
+    public List<Team> all() {
+        return records.all().stream().sorted(Comparator.comparing(Team::name)).toList();
+    }
+
+    /** Returns the ID of the team that a namespace's record names. Costs one map lookup. */
+    public Optional<String> teamIdOf(String namespace) {
+        return namespaces.get(namespace).map(NamespaceRecord::team);
+    }
+
+    /** Returns the sorted names of a team's namespaces. Scans all namespaces. */
+    public List<String> namespacesOf(String teamId) {
+        return namespaces.matching(record -> teamId.equals(record.team())).keySet().stream()
+                .sorted()
+                .toList();
+    }
+
+    /** Returns a condition for another write, which fails if the team has been deleted or changes before that write. */
+    public Change condition(Team team) {
+        return records.condition(team.name(), current -> current.id().equals(team.id()));
+    }
+
+    /**
+     * Creates a team. From then on, each new namespace with its prefix belongs to it.
+     *
+     * @param adopt whether the team gets the existing namespaces with its prefix
+     * @throws IllegalArgumentException if the name or the maximum is invalid
+     * @throws ChangeRefusedException if the team exists, or a namespace has its prefix and is not adopted
+     */
+    public Team create(Administrator by, String name, int maxNamespaces, boolean adopt, SecureRandom random)
+            throws IOException, ChangeRefusedException {
+        Team team = new Team(name, RandomIds.next(random), maxNamespaces);
+        decide(name, (existing, index) -> {
+            if (existing != null) {
+                throw new ChangeRefusedException("already_exists", "the team " + name + " already exists");
+            }
+            SortedMap<String, NamespaceRecord> adopted = readNamespaces(index);
+            requireCanAdopt(team, adopted, adopt);
+            List<Change> changes = new ArrayList<>(List.of(index.replacedBy(adopted.keySet())));
+            for (NamespaceRecord record : adopted.values()) {
+                changes.add(namespaces.change(record.name(), record, record.withTeam(team.id())));
+            }
+            records.replace(name, null, team, by.and(changes));
+            for (String namespace : adopted.keySet()) {
+                namespaces.refresh(namespace);
+            }
+        });
+        return team;
+    }
+
+    private SortedMap<String, NamespaceRecord> readNamespaces(PrefixIndex index) throws IOException {
+        Set<String> cached = namespaces
+                .matching(record -> record.name().startsWith(index.prefix() + "-"))
+                .keySet();
+        SortedMap<String, NamespaceRecord> found = new TreeMap<>();
+        for (String name : Sets.union(index.names(), cached)) {
+            namespaces.refresh(name).ifPresent(record -> found.put(name, record));
+        }
+        return found;
+    }
+
+    private static void requireCanAdopt(Team team, Map<String, NamespaceRecord> existing, boolean adopt)
+            throws ChangeRefusedException {
+        for (NamespaceRecord record : existing.values()) {
+            if (record.team() != null) { // Another gateway has created the team since this one looked for it.
+                throw new ChangeRefusedException("already_exists", record.name() + " already belongs to a team");
+            }
+            if (record.source() != Source.API) {
+                throw new ChangeRefusedException(
+                        "prefix_in_use",
+                        "a team cannot adopt " + record.name() + ", which comes from the configuration file; once it"
+                                + " has left that file, define it with 'rollcall namespace apply', or delete it");
+            }
+        }
+        if (!adopt && !existing.isEmpty()) {
+            throw new ChangeRefusedException(
+                    "prefix_in_use",
+                    "these namespaces already have the prefix " + team.name() + "-: " + list(existing.keySet())
+                            + "; choose another name, or adopt them (--adopt), which gives the team their keys and"
+                            + " their history");
+        }
+        if (existing.size() > MAX_ADOPTED) {
+            throw new ChangeRefusedException(existing.size() + " namespaces have the team's prefix, but a team can"
+                    + " adopt at most " + MAX_ADOPTED + "; delete some of them, or choose another name");
+        }
+        if (existing.size() > team.maxNamespaces()) {
+            throw new ChangeRefusedException(
+                    "team_full", "to adopt its namespaces, the team needs a maximum of at least " + existing.size());
+        }
+    }
+
+    /**
+     * Changes the maximum. A team that has more namespaces keeps them, but gets no further one.
+     *
+     * @throws IllegalArgumentException if the maximum is invalid
+     */
+    public void setMaxNamespaces(Administrator by, Team seen, int maxNamespaces) throws IOException {
+        records.replace(seen.name(), seen, new Team(seen.name(), seen.id(), maxNamespaces), by.conditions());
+    }
+
+    /** @throws ChangeRefusedException if the team has a namespace */
+    public void delete(Administrator by, Team seen) throws IOException, ChangeRefusedException {
+        decide(seen.name(), (latest, index) -> {
+            Set<String> remaining = readNamespaces(index).keySet();
+            if (!remaining.isEmpty()) {
+                throw new ChangeRefusedException(
+                        "team_not_empty",
+                        "the team " + seen.name() + " still has namespaces; delete them first: " + list(remaining));
+            }
+            records.replace(seen.name(), seen, null, by.and(List.of(index.replacedBy(Set.of()))));
+        });
+    }
+
+    /** Stores a namespace that is new to the API, unless the team that owns its prefix is at its maximum. */
+    void addNamespace(String name, Write write) throws IOException, ChangeRefusedException {
+        String prefix = Team.prefixOf(name).orElse(null);
+        if (prefix == null) {
+            write.commit(null, List.of());
+            return;
+        }
+        decide(prefix, (team, index) -> {
+            requireRoom(team, index, name);
+            write.commit(idOf(team), List.of(records.change(prefix, team, team), index.adding(name)));
+        });
+    }
+
+    /** Predicts the refusal of {@link #addNamespace}, for a dry run. */
+    public void requireRoom(String namespace) throws IOException, ChangeRefusedException {
+        Optional<String> prefix = Team.prefixOf(namespace);
+        if (prefix.isPresent()) {
+            decide(prefix.get(), (team, index) -> requireRoom(team, index, namespace));
+        }
+    }
+
+    private static void requireRoom(@Nullable Team team, PrefixIndex index, String name) throws ChangeRefusedException {
+        if (team != null
+                && index.names().size() >= team.maxNamespaces()
+                && !index.names().contains(name)) {
+            throw new ChangeRefusedException(
+                    "team_full",
+                    "the team " + team.name() + " has reached its maximum number of namespaces, which is "
+                            + team.maxNamespaces() + "; delete one, or ask the gateway's administrator to raise it");
+        }
+    }
+
+    /** Stores a namespace's deletion, which frees its place in its team. */
+    public void removeNamespace(String name, Write write) throws IOException, ChangeRefusedException {
+        String prefix = Team.prefixOf(name).orElse(null);
+        if (prefix == null) {
+            write.commit(null, List.of());
+            return;
+        }
+        decide(prefix, (team, index) -> write.commit(idOf(team), List.of(index.removing(name))));
+    }
+
+    /**
+     * Stores a namespace of the configuration file. Only a single gateway has those, so its cache is current.
+     *
+     * @throws IllegalArgumentException if a team owns the prefix
+     */
+    void importNamespace(String name, Write write) throws IOException {
+        String prefix = Team.prefixOf(name).orElse("");
+        synchronized (locks.intern(new PrefixLock(prefix))) {
+            checkArgument(
+                    find(prefix).isEmpty(),
+                    "namespaces.%s is refused, because its prefix is reserved for the team %s; remove the section, or"
+                            + " choose another name",
+                    name,
+                    prefix);
+            write.commit(null, List.of());
+        }
+    }
+
+    /** Runs a decision on the stored state of a prefix, and repeats it if a change of that state defeats its write. */
+    private void decide(String prefix, Decision decision) throws IOException, ChangeRefusedException {
+        synchronized (locks.intern(new PrefixLock(prefix))) {
+            Optional<Team> team = findLatest(prefix);
+            PrefixIndex index = PrefixIndex.read(store, prefix);
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    decision.commit(team.orElse(null), index);
+                    return;
+                } catch (WriteConflictException e) {
+                    Optional<Team> latestTeam = findLatest(prefix);
+                    PrefixIndex latestIndex = PrefixIndex.read(store, prefix);
+                    if (attempt == MAX_ATTEMPTS || (latestTeam.equals(team) && latestIndex.equals(index))) {
+                        throw e;
+                    }
+                    team = latestTeam;
+                    index = latestIndex;
+                }
+            }
+        }
+    }
+
+    private static @Nullable String idOf(@Nullable Team team) {
+        return team == null ? null : team.id();
+    }
+
+    private static String list(Set<String> names) {
+        return names.stream().limit(10).collect(Collectors.joining(", "))
+                + (names.size() > 10 ? " and " + (names.size() - 10) + " more" : "");
+    }
+}
