@@ -56,6 +56,7 @@ import io.rollcall.server.admin.namespaces.NamespacePage;
 import io.rollcall.server.admin.namespaces.NamespacesPage;
 import io.rollcall.server.admin.namespaces.SearchPage;
 import io.rollcall.server.admin.nodes.NodePage;
+import io.rollcall.server.admin.oidc.GroupRoles;
 import io.rollcall.server.admin.oidc.OidcConfigReader;
 import io.rollcall.server.admin.oidc.OidcSettings;
 import io.rollcall.server.admin.overview.OverviewPage;
@@ -118,6 +119,7 @@ public final class AdminConsole implements AutoCloseable {
     private final Accounts accounts;
     private final ApiTokens tokens;
     private final Sessions sessions;
+    private final AdminFacade.Factory facades;
     private final ConsoleAudit audit;
     private final Clock clock;
     private final AdministratorReset reset;
@@ -166,9 +168,11 @@ public final class AdminConsole implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         Ticker ticker = timing.ticker();
+        this.facades = facades;
         this.audit = audit;
         clock = timing.clock();
         Optional<OidcSettings> provider = OidcConfigReader.of(settings);
+        GroupRoles.TeamRoles teamRoles = facades.forRoles(RoleBindings.everywhere(Role.VIEWER))::teamRole;
         SecureRandom random = new SecureRandom();
         https = HttpsServer.ofConsole(settings, tls);
         Assets assets = new Assets();
@@ -203,7 +207,7 @@ public final class AdminConsole implements AutoCloseable {
             config.jsonMapper(ConsoleJson.mapper());
             https.configure(config, MAX_BODY_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());
             config.jetty.modifyServer(jetty -> jetty.insertHandler(
-                    new MisdirectedGrpcHandler(() -> facades.forRoles(RoleBindings.in(List.of(), Role.VIEWER))
+                    new MisdirectedGrpcHandler(() -> facades.forRoles(RoleBindings.NONE)
                             .gateway()
                             .address())));
 
@@ -216,7 +220,7 @@ public final class AdminConsole implements AutoCloseable {
             new SignInPage(accounts, sessions, new SignInLimiter(ticker), pages, audit, provider.isPresent())
                     .register(config.routes);
             provider.map(oidc ->
-                            new OidcSignInPage(oidc, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
+                            new OidcSignInPage(oidc, teamRoles, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
             new AccountPage(accounts, sessions, FailureCounter.forPasswords(ticker), pages, audit, actions)
                     .register(config.routes);
@@ -351,7 +355,7 @@ public final class AdminConsole implements AutoCloseable {
                 || accounts.find(user)
                         .map(Account::access)
                         .or(() -> tokens.accessOf(user))
-                        .filter(access -> access.allows(Role.OPERATOR, namespace))
+                        .filter(access -> facades.forRoles(access).access().allows(Role.OPERATOR, namespace))
                         .isPresent();
     }
 

@@ -92,9 +92,9 @@ public final class ChangeBroadcaster implements AutoCloseable {
      * @throws LimitExceededException if too many streams are already open
      */
     synchronized EventStream openStream(Viewer viewer, Optional<String> namespace) {
-        Permit permit = openStreams.acquire(viewer.access().caller(viewer.name()), 1);
+        Permit permit = openStreams.acquire(viewer.facade().granted().caller(viewer.name()), 1);
         StreamGroup group = groups.computeIfAbsent(
-                new StreamGroup.Scope(viewer.access(), namespace),
+                new StreamGroup.Scope(viewer.facade().granted(), namespace),
                 scope -> new StreamGroup(
                         scope, viewer.facade(), timings.minEventInterval().toNanos(), ticker.read()));
         try {

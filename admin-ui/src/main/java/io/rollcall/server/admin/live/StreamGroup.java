@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.live;
 
+import com.google.common.collect.Sets;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -28,11 +29,11 @@ final class StreamGroup {
     private static final int MAX_NAMES_PER_EVENT = 50;
 
     private final Scope scope;
-    private final AdminFacade gateway;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
     private final Map<String, NamespaceSummary> reported = new HashMap<>();
     private final SortedSet<String> pendingChanges = new TreeSet<>();
     private final long minIntervalNanos;
+    private AdminFacade gateway;
     private long nextEventTime;
     private long revision;
     private long nodeCount;
@@ -56,13 +57,7 @@ final class StreamGroup {
      *
      * @param namespace a single namespace, or empty for every namespace that the streams' users may view
      */
-    record Scope(RoleBindings access, Optional<String> namespace) {
-        private List<String> filter(Set<String> names) {
-            return namespace.isPresent()
-                    ? namespace.filter(names::contains).stream().toList()
-                    : names.stream().filter(access::canView).toList();
-        }
-    }
+    record Scope(RoleBindings granted, Optional<String> namespace) {}
 
     Stream<EventStream> streams() {
         return streams.stream();
@@ -76,6 +71,7 @@ final class StreamGroup {
      * Creates a stream in this group. Its first event is "hello", with the revision of the subscribed namespaces.
      */
     EventStream open(BooleanSupplier isPermitted, Runnable onClose, boolean isStale) {
+        gateway = gateway.refreshed();
         List<NamespaceSummary> followed = scope.namespace()
                 .map(name -> gateway.summary(name).stream().toList())
                 .orElseGet(gateway::namespaces);
@@ -94,7 +90,17 @@ final class StreamGroup {
      * are ignored.
      */
     void queueChanges(Set<String> changed) {
-        pendingChanges.addAll(scope.filter(changed));
+        Set<String> subscribed = scope.namespace()
+                .<Set<String>>map(name -> Sets.intersection(Set.of(name), changed))
+                .orElse(changed);
+        if (subscribed.isEmpty()) {
+            return;
+        }
+        gateway = gateway.refreshed();
+        // A team's role ends with the namespace's record, but the pages that show the namespace must still drop it.
+        subscribed.stream()
+                .filter(name -> gateway.access().canView(name) || reported.containsKey(name))
+                .forEach(pendingChanges::add);
     }
 
     /**

@@ -1,10 +1,7 @@
 package io.rollcall.server.admin.oidc;
 
 import io.rollcall.server.access.cert.PemFile;
-import io.rollcall.server.admin.viewer.Role;
-import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.RoleMapping;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.base.system.SmallFile;
@@ -12,8 +9,6 @@ import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Reads the {@code oidc-*} settings, which configure the OIDC provider for console sign-in. */
@@ -39,9 +34,7 @@ public final class OidcConfigReader {
                 secret(config),
                 config.get(Setting.OIDC_SCOPES),
                 config.get(Setting.OIDC_GROUPS_CLAIM),
-                new GroupRoles(config.get(Setting.OIDC_ROLES).stream()
-                        .map(OidcConfigReader::rule)
-                        .toList())));
+                new GroupRoles(config.get(Setting.OIDC_ROLES))));
     }
 
     /** Reports each problem that would make {@link #of} fail. */
@@ -54,15 +47,6 @@ public final class OidcConfigReader {
     private static String secret(GatewayConfig config) throws IOException {
         Optional<Path> file = config.get(Setting.OIDC_CLIENT_SECRET_FILE);
         return file.isPresent() ? SmallFile.secret(Setting.OIDC_CLIENT_SECRET_FILE.name(), file.get()) : "";
-    }
-
-    private static GroupRoles.Rule rule(RoleMapping mapping) {
-        Role role = Role.valueOf(mapping.role().toUpperCase(Locale.ROOT));
-        return new GroupRoles.Rule(
-                mapping.group(),
-                mapping.namespace()
-                        .map(name -> RoleBindings.in(List.of(name.value()), role))
-                        .orElse(RoleBindings.everywhere(role)));
     }
 
     private static ServerTrust trust(URI issuer, Optional<Path> caFile) {

@@ -68,7 +68,9 @@ public final class AuditedActions {
             if (!viewer.isValid().getAsBoolean()) {
                 throw new WriteConflictException();
             }
-            return operation.effect().apply(viewer.facade(), Viewer.actor(ctx), reason);
+            T result = operation.effect().apply(viewer.facade(), Viewer.actor(ctx), reason);
+            viewer.refreshed().attachTo(ctx); // The response may describe a namespace that a team has just created.
+            return result;
         });
     }
 

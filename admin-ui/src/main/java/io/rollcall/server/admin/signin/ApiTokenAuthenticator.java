@@ -53,7 +53,6 @@ public final class ApiTokenAuthenticator {
             }
             new Viewer(
                             token.userName(),
-                            token.access(),
                             facades.forRoles(token.access()),
                             // A token loses a role when a namespace is deleted, which must close its event streams.
                             () -> tokens.find(secret).equals(found),

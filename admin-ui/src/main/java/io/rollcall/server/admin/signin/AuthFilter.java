@@ -103,7 +103,6 @@ public record AuthFilter(
             new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
             new Viewer(
                             session.user(),
-                            session.access(),
                             facades.forRoles(session.access()),
                             () -> sessions.isValid(session),
                             sessions.conditions(session))

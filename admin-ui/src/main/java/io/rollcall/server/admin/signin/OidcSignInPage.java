@@ -7,6 +7,7 @@ import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.oidc.GroupRoles;
 import io.rollcall.server.admin.oidc.OidcClient;
 import io.rollcall.server.admin.oidc.OidcClient.RedirectUris;
 import io.rollcall.server.admin.oidc.OidcSettings;
@@ -44,6 +45,7 @@ public final class OidcSignInPage {
     private static final int MAX_CONCURRENT_REQUESTS = 16;
 
     private final OidcSettings settings;
+    private final GroupRoles.TeamRoles teamRoles;
     private final OidcClient client;
     private final ConsoleOrigin origin;
     private final AttemptCookies attempts;
@@ -55,6 +57,7 @@ public final class OidcSignInPage {
 
     public OidcSignInPage(
             OidcSettings settings,
+            GroupRoles.TeamRoles teamRoles,
             ConsoleOrigin origin,
             AttemptCookies attempts,
             Sessions sessions,
@@ -62,6 +65,7 @@ public final class OidcSignInPage {
             ConsoleAudit audit,
             Ticker ticker) {
         this.settings = settings;
+        this.teamRoles = teamRoles;
         this.client = new OidcClient(settings);
         this.origin = origin;
         this.attempts = attempts;
@@ -118,7 +122,7 @@ public final class OidcSignInPage {
         OidcUser user = client.finish(uris, ctx.queryParam("code"), ctx.queryParam("error"), attempt);
         String name = Sessions.nameOf(user);
         String address = ctx.req().getRemoteAddr();
-        Optional<RoleBindings> access = settings.roles().accessFor(user.groups().names());
+        Optional<RoleBindings> access = settings.roles().accessFor(user.groups().names(), teamRoles);
         if (access.isEmpty()) {
             log.atWarn()
                     .addKeyValue("reason", RefusalReason.NO_ROLE)

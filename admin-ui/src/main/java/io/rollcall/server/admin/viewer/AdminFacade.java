@@ -46,11 +46,16 @@ import java.util.stream.Stream;
  */
 public final class AdminFacade {
     private final Backend backend;
+    private final RoleBindings granted;
     private final RoleBindings access;
 
-    private AdminFacade(Backend backend, RoleBindings access) {
+    /** This is the only place where roles in teams become roles in namespaces. */
+    private AdminFacade(Backend backend, RoleBindings granted) {
         this.backend = backend;
-        this.access = access;
+        this.granted = granted;
+        this.access = granted.teams().isEmpty()
+                ? granted
+                : granted.resolve(backend.enrollment().state().teams());
     }
 
     /** Creates a facade for any roles, so only the code that authenticates a request may use it. */
@@ -60,6 +65,36 @@ public final class AdminFacade {
         static Factory of(Backend backend) {
             return access -> new AdminFacade(backend, access);
         }
+    }
+
+    /** Returns the user's roles as they are stored, which do not list the namespaces of the user's teams. */
+    public RoleBindings granted() {
+        return granted;
+    }
+
+    /** Returns the user's roles, with the namespaces that the user's teams had when this facade was created. */
+    public RoleBindings access() {
+        return access;
+    }
+
+    /** Returns a facade for the same user that has the teams' current namespaces, such as one that was just created. */
+    public AdminFacade refreshed() {
+        return new AdminFacade(backend, granted);
+    }
+
+    /** Returns somebody's stored roles for display. A role in a deleted team has no effect, and is omitted. */
+    public RoleBindings withoutDeletedTeams(RoleBindings stored) {
+        return stored.withoutDeleted(backend.enrollment().state().teams());
+    }
+
+    /** Returns a role that could be granted in a team, or empty if the team does not exist. */
+    public Optional<RoleBindings> teamRole(String team, Role role) {
+        return backend.enrollment()
+                .state()
+                .teams()
+                .find(team)
+                .filter(found -> access.allowsInTeam(Role.VIEWER, found.id()))
+                .map(found -> RoleBindings.inTeam(found, role));
     }
 
     public OverviewFacade overview() {

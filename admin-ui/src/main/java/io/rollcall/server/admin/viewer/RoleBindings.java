@@ -1,43 +1,61 @@
 package io.rollcall.server.admin.viewer;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.state.Team;
+import io.rollcall.server.tenant.state.Teams;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roles that a user or API token holds, globally or in individual namespaces. This record is stored as JSON, so
- * renaming a component changes the stored format. The following is an example of one user's roles:
+ * The roles that a user or API token holds, globally, in teams or in individual namespaces. This record is stored as
+ * JSON, so renaming a component changes the stored format. The following is an example of one user's roles:
  *
  * <pre>
  *   everywhere = null
+ *   teams      = {p7…: ADMINISTRATOR of ml}
  *   namespaces = {alpha: OPERATOR, beta: VIEWER}
  * </pre>
  *
- * <p>This user can view alpha and beta, but can make changes only in alpha. All other namespaces appear not to exist.
+ * <p>This user administers the namespaces of the team ml, operates alpha and can view beta. All other namespaces appear
+ * not to exist.
+ *
+ * <p>A role in a team grants nothing in a namespace until {@link AdminFacade} {@linkplain #resolve resolves} it, which
+ * happens for each request. Never store resolved roles, because they would pass to the next user of a namespace's name.
  *
  * @param everywhere the role in all current and future namespaces and for the gateway itself, or null if there is none
+ * @param teams the roles in teams, keyed by the team's ID, so that a new team of the same name inherits none
  * @param namespaces the roles in individual namespaces, keyed by name; the namespaces need not exist yet
  */
-public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> namespaces) {
+public record RoleBindings(
+        @Nullable Role everywhere, SortedMap<String, TeamRole> teams, SortedMap<String, Role> namespaces) {
+
+    public static final RoleBindings NONE = new RoleBindings(null, new TreeMap<>(), new TreeMap<>());
 
     private static final int MAX_NAMESPACES = 1_000;
 
+    /** @param name the team's name, which is only for display */
+    public record TeamRole(String name, Role role) {}
+
     public RoleBindings {
-        if (namespaces.size() > MAX_NAMESPACES) {
-            throw new IllegalArgumentException(
-                    "too many namespaces: " + namespaces.size() + " (expected: at most " + MAX_NAMESPACES + ")");
-        }
+        teams = Collections.unmodifiableSortedMap(new TreeMap<>(teams));
         namespaces.keySet().forEach(RoleBindings::requireValidName);
         namespaces = Collections.unmodifiableSortedMap(new TreeMap<>(namespaces));
     }
@@ -57,23 +75,51 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
 
     /** Creates an instance that grants the given role in all namespaces. */
     public static RoleBindings everywhere(Role role) {
-        return new RoleBindings(role, new TreeMap<>());
+        return new RoleBindings(role, new TreeMap<>(), new TreeMap<>());
     }
 
     /** Creates an instance that grants the given role in only these namespaces. */
     public static RoleBindings in(Collection<String> namespaces, Role role) {
+        if (namespaces.size() > MAX_NAMESPACES) {
+            throw new IllegalArgumentException(
+                    "too many namespaces: " + namespaces.size() + " (expected: at most " + MAX_NAMESPACES + ")");
+        }
         return new RoleBindings(
                 null,
+                new TreeMap<>(),
                 new TreeMap<>(namespaces.stream().distinct().collect(Collectors.toMap(name -> name, name -> role))));
     }
 
-    /** Combines this instance with another. In each namespace, the result has the higher of the two roles. */
+    /** Creates an instance that grants the given role in a team, and in its current and future namespaces. */
+    public static RoleBindings inTeam(Team team, Role role) {
+        return new RoleBindings(
+                null, new TreeMap<>(Map.of(team.id(), new TeamRole(team.name(), role))), new TreeMap<>());
+    }
+
+    /** Returns a copy without the roles in teams that have been deleted. */
+    RoleBindings withoutDeleted(Teams existing) {
+        return new RoleBindings(
+                everywhere, Maps.filterKeys(teams, id -> existing.findById(id).isPresent()), namespaces);
+    }
+
+    /** Returns a copy that also has each team's role in the namespaces whose records now name that team. */
+    RoleBindings resolve(Teams existing) {
+        SortedMap<String, Role> all = new TreeMap<>(namespaces);
+        teams.forEach((id, team) ->
+                existing.namespacesOf(id).forEach(name -> all.merge(name, team.role(), Comparators::max)));
+        return new RoleBindings(everywhere, withoutDeleted(existing).teams, all);
+    }
+
+    /** Combines this instance with another. In each team and namespace, the result has the higher of the two roles. */
     public RoleBindings union(RoleBindings other) {
         SortedMap<String, Role> merged = new TreeMap<>(namespaces);
         other.namespaces.forEach((name, role) -> merged.merge(name, role, Comparators::max));
         Role highest =
                 other.everywhere == null || includes(everywhere, other.everywhere) ? everywhere : other.everywhere;
-        return new RoleBindings(highest, merged);
+        SortedMap<String, TeamRole> mergedTeams = new TreeMap<>(teams);
+        other.teams.forEach(
+                (id, team) -> mergedTeams.merge(id, team, BinaryOperator.maxBy(Comparator.comparing(TeamRole::role))));
+        return new RoleBindings(highest, mergedTeams, merged);
     }
 
     /** Returns whether the user has a role in this particular namespace, as opposed to a role in all namespaces. */
@@ -85,7 +131,7 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
     public RoleBindings without(String namespace) {
         SortedMap<String, Role> remaining = new TreeMap<>(namespaces);
         remaining.remove(namespace);
-        return new RoleBindings(everywhere, remaining);
+        return new RoleBindings(everywhere, teams, remaining);
     }
 
     /**
@@ -104,6 +150,16 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
     /** Returns whether the user has the {@code required} role, or a higher role, in the given namespace. */
     public boolean allows(Role required, String namespace) {
         return includes(everywhere, required) || includes(namespaces.get(namespace), required);
+    }
+
+    /** Returns the role in this particular team, as opposed to a role in all namespaces. */
+    public Optional<Role> roleInTeam(String teamId) {
+        return Optional.ofNullable(teams.get(teamId)).map(TeamRole::role);
+    }
+
+    /** Like {@link #allows}, but for a team itself. Roles in the team's individual namespaces do not count. */
+    public boolean allowsInTeam(Role required, String teamId) {
+        return includes(everywhere, required) || includes(roleInTeam(teamId).orElse(null), required);
     }
 
     /** Refuses an action unless {@link #allows} permits it. */
@@ -146,26 +202,39 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
         if (canViewAll()) {
             return Requester.in("(all namespaces)", user);
         }
-        return namespaces.isEmpty()
-                ? Requester.in("(no namespace)", user)
-                : new Requester(user, namespaces.keySet(), false);
+        Set<String> charged = new TreeSet<>(namespaces.keySet());
+        teams.keySet().forEach(id -> charged.add("(team " + id + ")"));
+        return charged.isEmpty() ? Requester.in("(no namespace)", user) : new Requester(user, charged, false);
     }
 
-    /** Returns a human-readable description, such as {@code operator of alpha, beta}. */
+    /** Returns a human-readable description, such as {@code operator of team ml, alpha, beta}. */
     public String describe() {
-        if (everywhere == null && namespaces.isEmpty()) {
-            return "no role";
+        StringJoiner text = new StringJoiner("; ").setEmptyValue("no role");
+        if (everywhere != null) {
+            text.add(everywhere.label() + " of all namespaces");
         }
-        Stream<String> all = Stream.ofNullable(everywhere).map(role -> role.label() + " of all namespaces");
-        Stream<String> named = new TreeSet<>(namespaces.values())
-                .descendingSet().stream().map(role -> role.label() + " of " + names(role));
-        return Stream.concat(all, named).collect(Collectors.joining("; "));
+        for (Role role : Lists.reverse(List.of(Role.values()))) {
+            String names = Stream.concat(
+                            teamsWith(role).stream().map(name -> "team " + name), namespacesWith(role).stream())
+                    .collect(Collectors.joining(", "));
+            if (!names.isEmpty()) {
+                text.add(role.label() + " of " + names);
+            }
+        }
+        return text.toString();
     }
 
-    private String names(Role role) {
-        return namespaces.entrySet().stream()
-                .filter(entry -> entry.getValue() == role)
-                .map(Map.Entry::getKey)
-                .collect(Collectors.joining(", "));
+    /** Returns the sorted names of the teams in which the user has exactly this role. */
+    public List<String> teamsWith(Role role) {
+        return teams.values().stream()
+                .filter(team -> team.role() == role)
+                .map(TeamRole::name)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the sorted names of the namespaces in which the user has exactly this role. */
+    public List<String> namespacesWith(Role role) {
+        return List.copyOf(Maps.filterValues(namespaces, role::equals).keySet());
     }
 }

@@ -27,8 +27,7 @@ import java.util.function.BooleanSupplier;
  *     this supplier returns false
  * @param conditions see {@link Actor#conditions}
  */
-public record Viewer(
-        String name, RoleBindings access, AdminFacade facade, BooleanSupplier isValid, List<Change> conditions) {
+public record Viewer(String name, AdminFacade facade, BooleanSupplier isValid, List<Change> conditions) {
 
     private static final String ATTRIBUTE = "rollcall.viewer";
 
@@ -52,6 +51,16 @@ public record Viewer(
     public static Actor actor(Context ctx) {
         Viewer viewer = of(ctx);
         return new Actor(viewer.name(), ctx.req().getRemoteAddr(), viewer.conditions());
+    }
+
+    /** See {@link AdminFacade#access}. Use these roles for checks, and never store them. */
+    public RoleBindings access() {
+        return facade.access();
+    }
+
+    /** See {@link AdminFacade#refreshed}. */
+    public Viewer refreshed() {
+        return new Viewer(name, facade.refreshed(), isValid, conditions);
     }
 
     /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */
