@@ -21,8 +21,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.rollcall.server.admin.oidc.GroupRoles;
 import io.rollcall.server.admin.oidc.OidcSettings;
-import io.rollcall.server.admin.viewer.Role;
-import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.config.RoleMapping;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,8 +33,8 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -137,11 +137,10 @@ public final class FakeOidcProvider implements AutoCloseable {
     }
 
     /** Parses {@code GROUP=ROLE} or {@code GROUP=ROLE:NAMESPACE}. */
-    private static GroupRoles.Rule rule(String text) {
+    private static RoleMapping rule(String text) {
         String[] parts = text.split("[=:]");
-        Role role = Role.valueOf(parts[1].toUpperCase(Locale.ROOT));
-        return new GroupRoles.Rule(
-                parts[0], parts.length == 2 ? RoleBindings.everywhere(role) : RoleBindings.in(List.of(parts[2]), role));
+        Optional<NamespaceName> namespace = parts.length == 2 ? Optional.empty() : NamespaceName.parse(parts[2]);
+        return new RoleMapping(parts[0], parts[1], namespace, Optional.empty());
     }
 
     URI address() {

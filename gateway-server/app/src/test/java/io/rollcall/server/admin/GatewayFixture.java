@@ -397,7 +397,7 @@ public final class GatewayFixture implements AutoCloseable {
     /** Stores an administrator account, so that the test can sign in with a known password. */
     static FakeRecordStore withAdministrator(FakeRecordStore store) {
         store.put(Kind.ACCOUNT, "admin", """
-                {"name":"admin","access":{"everywhere":"ADMINISTRATOR","namespaces":{}},
+                {"name":"admin","access":{"everywhere":"ADMINISTRATOR","teams":{},"namespaces":{}},
                  "password_expires_at":null,"password_location":null,
                  "password":"%s","version":"1","edit_version":"1"}""".formatted(cheapHash(PASSWORD)));
         return store;

@@ -404,7 +404,8 @@ public final class Setting<T> {
                     "",
                     (text, directory) -> RoleMapping.parse(text),
                     "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
-                            + " namespaces, or GROUP=ROLE:NAMESPACE for a single namespace. Put a group that contains"
+                            + " namespaces, GROUP=ROLE:team/TEAM for a team and its namespaces, or"
+                            + " GROUP=ROLE:NAMESPACE for a single namespace. Put a group that contains"
                             + " a comma in double quotes.",
                     "LIST")
             .clusterWide();

@@ -31,6 +31,11 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
      * Overridden for performance. Every gRPC call does several map lookups by namespace name, and the JIT compiler does
      * not always inline the {@code hashCode} method that is generated for a record.
      */
+    /** Returns whether a team can have this name, which is the part of its namespaces' names before the first hyphen. */
+    public static boolean isTeamName(String name) {
+        return name.matches("[a-z0-9]{1,32}");
+    }
+
     @Override
     public int hashCode() {
         return value.hashCode();

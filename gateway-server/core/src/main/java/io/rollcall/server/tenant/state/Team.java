@@ -2,8 +2,8 @@ package io.rollcall.server.tenant.state;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The owner of the namespaces whose records name its ID. Their names start with the team's name and a hyphen, but a
@@ -15,8 +15,6 @@ import java.util.regex.Pattern;
 public record Team(String name, String id, int maxNamespaces) {
     public static final int DEFAULT_MAX_NAMESPACES = 10;
 
-    private static final Pattern NAME = Pattern.compile("[a-z0-9]{1,32}");
-
     /** @throws IllegalArgumentException if the name or the maximum is invalid */
     public Team {
         checkArgument(isValidName(name), "a team's name has 1 to 32 characters from a-z and 0-9, and no hyphen");
@@ -27,7 +25,7 @@ public record Team(String name, String id, int maxNamespaces) {
     }
 
     public static boolean isValidName(String name) {
-        return NAME.matcher(name).matches();
+        return NamespaceName.isTeamName(name);
     }
 
     /** Returns the part of a namespace's name before its first hyphen, if a team could have that name. */

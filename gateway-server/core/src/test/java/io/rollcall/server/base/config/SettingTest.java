@@ -100,8 +100,8 @@ class SettingTest {
         }
         assertThat(Setting.OIDC_ROLES.parse("/a=b=viewer, makers = operator:alpha ,", here))
                 .containsExactly(
-                        new RoleMapping("/a=b", "viewer", Optional.empty()),
-                        new RoleMapping("makers", "operator", NamespaceName.parse("alpha")));
+                        new RoleMapping("/a=b", "viewer", Optional.empty(), Optional.empty()),
+                        new RoleMapping("makers", "operator", NamespaceName.parse("alpha"), Optional.empty()));
         for (String wrong : List.of("makers", "=viewer", "makers=boss", "makers=viewer:Alpha", "makers=viewer:")) {
             assertThatThrownBy(() -> Setting.OIDC_ROLES.parse(wrong, here))
                     .isInstanceOf(IllegalArgumentException.class)
