@@ -8,7 +8,7 @@
     <p class="muted" data-testid="last">This is the last account that can manage accounts, so it cannot be demoted or removed.</p>
 @endif
 <section class="card narrow">
-    <h2>Role and namespaces</h2>
+    <h2>Roles</h2>
     @if(!model.refusal().isEmpty())
         <p class="refusal" role="alert">${model.refusal()}</p>
     @endif

@@ -1,15 +1,11 @@
 @import io.rollcall.server.admin.accounts.AccessFields
 @param AccessFields access
-<label for="role">Role</label>
-<select id="role" name="role">
-    @for(var role : access.roles())
-        <option value="${role.label()}" selected="${role.label().equals(access.role())}">${role.label()}</option>
-    @endfor
-</select>
-<label for="scope">Scope</label>
-<select id="scope" name="scope">
-    <option value="${AccessFields.NAMED}" selected="${!access.scope().equals(AccessFields.ALL)}">Only the namespaces listed below</option>
-    <option value="${AccessFields.ALL}" selected="${access.scope().equals(AccessFields.ALL)}">All namespaces, including future ones</option>
-</select>
-<label for="namespaces">Namespaces (space-separated)</label>
-<input id="namespaces" name="namespaces" value="${access.namespaces()}" autocomplete="off" autocapitalize="none" spellcheck="false">
+@template.part.role(row = access.rows().get(0), suffix = "")
+@for(int i = 1; i < access.rows().size(); i++)
+    <details class="role" open="${!access.rows().get(i).isEmpty()}">
+        <summary>${i == 1 ? "Second" : "Third"} role</summary>
+        <div class="form">
+            @template.part.role(row = access.rows().get(i), suffix = AccessFields.suffix(i))
+        </div>
+    </details>
+@endfor

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.base.Ticker;
 import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.https.ConsoleTls;
 import io.rollcall.server.admin.accounts.ApiToken;
@@ -18,11 +19,14 @@ import io.rollcall.server.admin.backend.events.AuditEvents;
 import io.rollcall.server.admin.backend.events.ReplicatedEvents;
 import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.admin.oidc.OidcConfigReader;
+import io.rollcall.server.admin.signin.ApiTokenAuthenticator;
 import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.api.ApiPart;
 import io.rollcall.server.api.health.HealthProbes;
 import io.rollcall.server.api.metrics.ConfiguredScrapeToken;
 import io.rollcall.server.api.metrics.MetricsEndpoint;
+import io.rollcall.server.api.metrics.NamespaceSeries;
 import io.rollcall.server.api.metrics.ScrapeToken;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm;
@@ -44,6 +48,7 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.deletion.DeletionService;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -53,7 +58,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Creates the console and the administration API, and serves them with the probes and metrics on the console port. */
@@ -188,10 +195,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 apiTokens -> List.of(
                         new HealthProbes(
                                 api.readiness::isLive, api.readiness::isReady, api.readiness::servesStaleReads),
-                        new MetricsEndpoint(
-                                api.metrics::scrape,
-                                scrapeToken(gateways.records(), apiTokens::isValidForAllNamespaces),
-                                apiTokens::recordFailure)),
+                        metricsEndpoint(api, tenants, gateways.records(), apiTokens, timing.ticker())),
                 timing);
         listeners.changes().onChange(console.broadcaster()::changed);
         console.start();
@@ -213,10 +217,23 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 "create a new token, and remove this one; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
     }
 
-    private ScrapeToken scrapeToken(RecordStore store, Predicate<String> isApiToken) throws IOException {
-        return metricsToken.isPresent()
-                ? metricsToken.get().scrapeToken(isApiToken)
-                : ScrapeToken.open(config.get(Setting.DATA_DIR), store, isApiToken, new SecureRandom());
+    private MetricsEndpoint metricsEndpoint(
+            ApiPart api, TenantPart tenants, RecordStore store, ApiTokenAuthenticator apiTokens, Ticker ticker)
+            throws IOException {
+        Supplier<String> all = api.metrics::scrape;
+        NamespaceSeries series = new NamespaceSeries(
+                all,
+                () -> tenants.enrollment().state().namespaces().records().all().stream()
+                        .filter(NamespaceRecord::isServed)
+                        .collect(Collectors.toMap(NamespaceRecord::name, NamespaceRecord::id)),
+                ticker);
+        Function<RoleBindings, Supplier<String>> permitted =
+                access -> access.canViewAll() ? all : () -> series.scrape(access::canView);
+        ScrapeToken token = metricsToken.isPresent()
+                ? metricsToken.get().scrapeToken()
+                : ScrapeToken.open(config.get(Setting.DATA_DIR), store, new SecureRandom());
+        return new MetricsEndpoint(
+                all, token, secret -> apiTokens.accessOf(secret).map(permitted), apiTokens::recordFailure);
     }
 
     /** Loads the credentials that a start with this configuration would use. Opens no connection. */

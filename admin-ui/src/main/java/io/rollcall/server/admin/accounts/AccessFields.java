@@ -2,73 +2,106 @@ package io.rollcall.server.admin.accounts;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Lists;
 import io.javalin.http.Context;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
- * The values of the form fields that select a role and the namespaces in which the role applies. The account form and
- * the API token form share these fields. The values are kept exactly as the user submitted them.
+ * The values of the form fields that select roles, and the teams and namespaces in which they apply. The account form
+ * and the API token form share these fields. The values are kept exactly as the user submitted them.
  *
- * @param role the label of a role, such as {@code viewer}
- * @param scope {@value #ALL} or {@value #NAMED}
- * @param namespaces namespace names separated by spaces or commas; used if the scope is {@value #NAMED}
+ * @param rows as many rows as there are roles, so that the form can express every combination
  */
-public record AccessFields(String role, String scope, String namespaces) {
+public record AccessFields(List<Row> rows) {
 
     public static final String ALL = "all";
     public static final String NAMED = "named";
 
     /** The values with which a new form starts. They grant the least privilege: the viewer role and no namespaces. */
-    static final AccessFields DEFAULTS = new AccessFields(Role.VIEWER.label(), NAMED, "");
+    static final AccessFields DEFAULTS = of(RoleBindings.NONE);
 
     /**
-     * Returns the field values that represent an account's role and namespaces. An account has the same role in all of
-     * its namespaces, so one role field is enough. An account whose last namespace was deleted has no role.
+     * @param role the label of a role, such as {@code viewer}
+     * @param scope {@value AccessFields#ALL} or {@value AccessFields#NAMED}
+     * @param teams team names separated by spaces or commas
+     * @param namespaces namespace names separated by spaces or commas
+     */
+    public record Row(String role, String scope, String teams, String namespaces) {
+        public boolean isEmpty() {
+            return !scope.equals(ALL) && split(teams).isEmpty() && split(namespaces).isEmpty();
+        }
+
+        private RoleBindings toAccess(AdminFacade gateway) {
+            Role chosen = Role.withLabel(role).orElseThrow(() -> new IllegalArgumentException("Choose a role."));
+            if (scope.equals(ALL)) {
+                checkArgument(
+                        teams.isEmpty() && namespaces.isEmpty(),
+                        "To grant a role in all namespaces, leave its teams and namespaces empty.");
+                return RoleBindings.everywhere(chosen);
+            }
+            return RoleBindings.in(split(namespaces), chosen).union(gateway.teamRoles(split(teams), chosen));
+        }
+
+        private static List<String> split(String names) {
+            return Arrays.stream(names.split("[\\s,]+"))
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+        }
+    }
+
+    /**
+     * Returns the field values for existing roles, with the highest role first.
+     *
+     * @param access roles {@linkplain AdminFacade#withoutDeletedTeams without deleted teams}. The form contains only
+     *     names, so saving it would otherwise move a role to a new team of the same name.
      */
     static AccessFields of(RoleBindings access) {
-        Role globalRole = access.everywhere();
-        return globalRole == null
-                ? new AccessFields(
-                        access.namespaces().values().stream()
-                                .findFirst()
-                                .orElse(Role.VIEWER)
-                                .label(),
-                        NAMED,
-                        String.join(" ", access.namespaces().keySet()))
-                : new AccessFields(globalRole.label(), ALL, "");
+        List<Row> rows = new ArrayList<>();
+        for (Role role : Lists.reverse(List.of(Role.values()))) {
+            String teams = String.join(" ", access.teamsWith(role));
+            String namespaces = String.join(" ", access.namespacesWith(role));
+            rows.add(
+                    role == access.everywhere()
+                            ? new Row(role.label(), ALL, "", "")
+                            : new Row(role.label(), NAMED, teams, namespaces));
+        }
+        rows.removeIf(Row::isEmpty);
+        while (rows.size() < Role.values().length) {
+            rows.add(new Row(Role.VIEWER.label(), NAMED, "", ""));
+        }
+        return new AccessFields(List.copyOf(rows));
     }
 
     static AccessFields from(Context ctx) {
-        return new AccessFields(
-                Parameters.formValue(ctx, "role"),
-                Parameters.formValue(ctx, "scope"),
-                Parameters.formValue(ctx, "namespaces"));
+        return new AccessFields(IntStream.range(0, Role.values().length)
+                .mapToObj(AccessFields::suffix)
+                .map(suffix -> new Row(
+                        Parameters.formValue(ctx, "role" + suffix),
+                        Parameters.formValue(ctx, "scope" + suffix),
+                        Parameters.formValue(ctx, "teams" + suffix),
+                        Parameters.formValue(ctx, "namespaces" + suffix)))
+                .toList());
     }
 
-    /** Returns the roles that the form offers. */
-    public List<Role> roles() {
-        return List.of(Role.values());
+    /** Returns the end of the field names in a row, as in {@code role}, {@code role2} and {@code role3}. */
+    public static String suffix(int row) {
+        return row == 0 ? "" : Integer.toString(row + 1);
     }
 
-    /**
-     * Converts the submitted fields to an {@link RoleBindings}.
-     *
-     * @throws IllegalArgumentException if the fields are invalid; the message is suitable for display to the user
-     */
-    RoleBindings toAccess() {
-        Role chosen = Role.withLabel(role).orElseThrow(() -> new IllegalArgumentException("Choose a role."));
-        List<String> names = Arrays.stream(namespaces.split("[\\s,]+"))
-                .filter(name -> !name.isEmpty())
-                .toList();
-        if (scope.equals(ALL)) {
-            checkArgument(names.isEmpty(), "To grant access to all namespaces, leave the namespace list empty.");
-            return RoleBindings.everywhere(chosen);
-        }
-        checkArgument(!names.isEmpty(), "Enter at least one namespace, or choose all namespaces.");
-        return RoleBindings.in(names, chosen);
+    /** @throws IllegalArgumentException if the fields are invalid; the message is suitable for display to the user */
+    RoleBindings toAccess(AdminFacade gateway) {
+        return rows.stream()
+                .filter(row -> !row.isEmpty())
+                .map(row -> row.toAccess(gateway))
+                .reduce(RoleBindings::union)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "Enter at least one namespace or team, or choose all namespaces."));
     }
 }

@@ -8,6 +8,7 @@ import io.rollcall.server.admin.page.FormVersion;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
 import java.util.List;
@@ -33,7 +34,8 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
         routes.post(PATH, this::add);
         routes.get(ACCOUNT_PATH, ctx -> {
             Account account = requestedAccount(ctx);
-            showAccount(ctx, account, AccessFields.of(account.access()), "");
+            RoleBindings access = Viewer.of(ctx).facade().withoutDeletedTeams(account.access());
+            showAccount(ctx, account, AccessFields.of(access), "");
         });
         routes.post(ACCOUNT_PATH + "/access", this::changeAccess);
         routes.post(ACCOUNT_PATH + "/password", this::resetPassword);
@@ -44,7 +46,7 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
         String name = Parameters.formValue(ctx, "user").toLowerCase(Locale.ROOT);
         AccessFields fields = AccessFields.from(ctx);
         try {
-            showIssued(ctx, operations.add(ctx, name, fields.toAccess()));
+            showIssued(ctx, operations.add(ctx, name, fields.toAccess(Viewer.of(ctx).facade())));
         } catch (IllegalArgumentException e) {
             showList(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), null, name, fields, String.valueOf(e.getMessage()));
         }
@@ -58,7 +60,7 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
         Account account = editedAccount(ctx);
         AccessFields fields = AccessFields.from(ctx);
         try {
-            operations.changeAccess(ctx, account, fields.toAccess());
+            operations.changeAccess(ctx, account, fields.toAccess(Viewer.of(ctx).facade()));
             ctx.redirect(PATH, HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
             showAccount(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), account, fields, String.valueOf(e.getMessage()));

@@ -8,6 +8,7 @@ import io.rollcall.server.admin.page.FormVersion;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.text.Durations;
 import java.time.Clock;
 import java.util.Locale;
@@ -32,7 +33,7 @@ public record TokensPage(TokenOperations operations, Pages pages, Clock clock) {
         String lifetime = Parameters.formValue(ctx, "lifetime");
         AccessFields fields = AccessFields.from(ctx);
         try {
-            IssuedSecret issued = operations.create(ctx, name, fields.toAccess(), Durations.parse(lifetime));
+            IssuedSecret issued = operations.create(ctx, name, fields.toAccess(Viewer.of(ctx).facade()), Durations.parse(lifetime));
             show(ctx, issued, "", DEFAULT_LIFETIME, AccessFields.DEFAULTS, "");
         } catch (IllegalArgumentException e) {
             show(

@@ -138,6 +138,15 @@ final class JsonBody {
                 .map(nested -> new JsonBody(nested, prefix + field + ".", List.of(fields)));
     }
 
+    /** Like {@link #object}, but for a list. Returns an empty list if the field is absent. */
+    List<JsonBody> objects(String field, String... fields) {
+        Predicate<JsonNode> isValid = list -> list.isArray() && list.valueStream().allMatch(JsonNode::isObject);
+        return value(field, isValid, "a list of objects").stream()
+                .flatMap(JsonNode::valueStream)
+                .map(nested -> new JsonBody(nested, prefix + field + ".", List.of(fields)))
+                .toList();
+    }
+
     /** Returns the user's reason for an operation. */
     String reason() {
         String reason = requiredText(REASON).strip();

@@ -11,6 +11,7 @@ import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.accounts.ApiToken;
 import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
@@ -66,14 +67,13 @@ public final class ApiTokenAuthenticator {
     }
 
     /**
-     * Returns whether the secret is that of a valid API token which has a role in all namespaces. Returns false while
+     * Returns the resolved roles of an API token, or empty if the secret is not valid. Also returns empty while
      * the gateway is behind, because the token may have been removed at another gateway (I2).
      */
-    public boolean isValidForAllNamespaces(String secret) {
-        return !freshness.isBehind()
-                && tokens.find(secret)
-                        .filter(token -> token.access().canViewAll())
-                        .isPresent();
+    public Optional<RoleBindings> accessOf(String secret) {
+        return tokens.find(secret)
+                .filter(token -> !freshness.isBehind())
+                .map(token -> facades.forRoles(token.access()).access());
     }
 
     /**

@@ -97,6 +97,15 @@ public final class AdminFacade {
                 .map(found -> RoleBindings.inTeam(found, role));
     }
 
+    /** @throws IllegalArgumentException if one of the teams does not exist; the message is meant for the user */
+    public RoleBindings teamRoles(List<String> teams, Role role) {
+        return teams.stream()
+                .map(team -> teamRole(team, role)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "There is no team named '" + team + "'. Create the team first.")))
+                .reduce(RoleBindings.NONE, RoleBindings::union);
+    }
+
     public OverviewFacade overview() {
         return new OverviewFacade(
                 backend.registry(),

@@ -173,7 +173,7 @@ class LivePagesIT extends ChromiumIT {
         check(page, "account-added-" + display);
         page.navigate(url("/api-tokens"));
         page.getByLabel("Token name").fill("backup-job");
-        page.getByLabel("Scope").selectOption("all");
+        page.getByLabel("Scope", new Page.GetByLabelOptions().setExact(true)).selectOption("all");
         click(page, "Create token");
         assertThat(page.getByTestId("secret")).isVisible();
         check(page, "token-added-" + display);

@@ -17,11 +17,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that {@code /metrics} requires a bearer token. The token must be either the one that the gateway writes to its
- * {@code metrics-token} file, or an API token that has access to all namespaces.
+ * {@code metrics-token} file, or an API token.
  */
 class MetricsTokenIT extends GatewayConsoleTest {
 
@@ -55,18 +57,19 @@ class MetricsTokenIT extends GatewayConsoleTest {
         }
     }
 
-    /**
-     * The metrics endpoint also accepts API tokens, so that Prometheus can scrape a whole gateway cluster with one
-     * credential. An API token is valid on every gateway, whereas each gateway has its own metrics-token file.
-     */
     @Test
-    void apiToken_isAccepted_onlyIfItCoversAllNamespaces() throws Exception {
-        assertThat(scrape("Bearer " + fixture.createToken("prometheus", "viewer"))
-                        .statusCode())
-                .isEqualTo(200);
-        assertThat(scrape("Bearer " + fixture.createToken("tenant", "administrator", "alpha"))
-                        .statusCode())
-                .isEqualTo(401);
+    void i1_anApiToken_getsOnlyTheSeriesOfItsNamespaces() throws Exception {
+        String all = scrape("Bearer " + fixture.createToken("prometheus", "viewer")).body();
+        String own = scrape("Bearer " + fixture.createToken("tenant", "viewer", "alpha")).body();
+
+        assertThat(all).contains("namespace=\"beta\"", "namespace=\"gateway\"", "jvm_");
+        assertThat(series(own))
+                .isNotEmpty()
+                .containsExactlyElementsOf(series(all).filter(name -> name.contains("namespace=\"alpha\"")).toList());
+    }
+
+    private static Stream<String> series(String metrics) {
+        return metrics.lines().filter(line -> !line.startsWith("#")).map(line -> line.replaceFirst(" \\S+$", ""));
     }
 
     @Test
@@ -137,8 +140,8 @@ class MetricsTokenIT extends GatewayConsoleTest {
 
     @Test
     void i4_onlyARequestWithTheToken_usesReservedCapacity() throws IOException {
-        ScrapeToken stored = ScrapeToken.open(fixture.data, new FakeRecordStore(), token -> false, new SecureRandom());
-        MetricsEndpoint endpoint = new MetricsEndpoint(() -> "", stored, request -> {
+        ScrapeToken stored = ScrapeToken.open(fixture.data, new FakeRecordStore(), new SecureRandom());
+        MetricsEndpoint endpoint = new MetricsEndpoint(() -> "", stored, secret -> Optional.empty(), request -> {
             throw new AssertionError("no request is sent");
         });
         assertThat(endpoint.caller("Bearer " + token())).hasValue(Requester.METRICS);

@@ -12,7 +12,6 @@ import io.rollcall.server.base.system.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,9 +66,9 @@ public final class ConfiguredScrapeToken {
         return Outcome.APPLIED;
     }
 
-    /** Returns a token that follows the changes of the file; see {@link ScrapeToken#open} for the parameter. */
-    public ScrapeToken scrapeToken(Predicate<String> isApiToken) {
-        return new ScrapeToken(() -> token, isApiToken);
+    /** Returns a token that follows the changes of the file. */
+    public ScrapeToken scrapeToken() {
+        return new ScrapeToken(() -> token);
     }
 
     public WatchedFiles files() {

@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,30 +22,25 @@ import org.jspecify.annotations.Nullable;
  * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. Unless it is a
  * {@link ConfiguredScrapeToken}, the token is in the file {@code metrics-token} in the data directory. The store has a
  * copy, from which a missing file is written, so the token survives a restore. To change the token, replace the file's
- * content and restart the gateway. The token is never logged.
- *
- * <p>An API token that has access to all namespaces is also accepted. Thread-safe.
+ * content and restart the gateway. The token is never logged. Thread-safe.
  */
 public final class ScrapeToken {
     private static final int MIN_LENGTH = 16;
     private static final String KEY = "generated";
 
     private final Supplier<String> token;
-    private final Predicate<String> isApiToken;
 
-    ScrapeToken(Supplier<String> token, Predicate<String> isApiToken) {
+    ScrapeToken(Supplier<String> token) {
         this.token = token;
-        this.isApiToken = isApiToken;
     }
 
     /**
      * Reads the token from its file or else from the store, or generates one. Afterward, both have the token.
      *
      * @param dataDir the data directory, which is created if it is missing
-     * @param isApiToken tests whether a bearer token is an API token that has access to all namespaces
      * @throws IOException if the file cannot be read or written, or the token in it is too short
      */
-    public static ScrapeToken open(Path dataDir, RecordStore store, Predicate<String> isApiToken, SecureRandom random)
+    public static ScrapeToken open(Path dataDir, RecordStore store, SecureRandom random)
             throws IOException {
         Path file = Files.createDirectories(dataDir).resolve(DataDirectory.METRICS_TOKEN_FILE);
         String fromFile = Files.exists(file) ? read(file) : null;
@@ -54,7 +48,7 @@ public final class ScrapeToken {
         if (fromFile == null) {
             OwnerOnly.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
         }
-        return new ScrapeToken(() -> token, isApiToken);
+        return new ScrapeToken(() -> token);
     }
 
     /** Checks the token that an earlier start has generated, if there is one. Changes nothing. */
@@ -89,13 +83,10 @@ public final class ScrapeToken {
         }
     }
 
-    /**
-     * Returns whether the {@code Authorization} header contains either the token from the {@code metrics-token} file or
-     * an API token that has access to all namespaces.
-     */
+    /** Returns whether the {@code Authorization} header contains this token. */
     boolean accepts(@Nullable String authorization) {
         return BearerHeader.token(authorization)
-                .filter(presented -> Secrets.isEqual(token.get(), presented) || isApiToken.test(presented))
+                .filter(presented -> Secrets.isEqual(token.get(), presented))
                 .isPresent();
     }
 }

@@ -20,6 +20,11 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
         checkArgument(!value.equals(GATEWAY), "'%s' is reserved for the gateway itself", GATEWAY);
     }
 
+    /** Returns whether a team can have this name, which precedes the first hyphen in its namespaces' names. */
+    public static boolean isTeamName(String name) {
+        return name.matches("[a-z0-9]{1,32}");
+    }
+
     /** Parses a namespace name. Returns empty if the value is not a valid name. */
     public static Optional<NamespaceName> parse(String value) {
         return LABEL.matcher(value).matches() && !value.equals(GATEWAY)
@@ -31,11 +36,6 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
      * Overridden for performance. Every gRPC call does several map lookups by namespace name, and the JIT compiler does
      * not always inline the {@code hashCode} method that is generated for a record.
      */
-    /** Returns whether a team can have this name, which is the part of its namespaces' names before the first hyphen. */
-    public static boolean isTeamName(String name) {
-        return name.matches("[a-z0-9]{1,32}");
-    }
-
     @Override
     public int hashCode() {
         return value.hashCode();

@@ -1,0 +1,95 @@
+package io.rollcall.server.api.metrics;
+
+import com.google.common.base.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the series of a user's namespaces from the gateway's metrics. A series without a namespace describes all
+ * tenants together, so it is never selected (I1).
+ *
+ * <p>Collecting the metrics takes time for every namespace, and delays other scrapes. All users therefore share one
+ * snapshot, which is replaced at most once per second (I4). Thread-safe.
+ */
+public final class NamespaceSeries {
+    static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+    /** The value of another label cannot imitate this label, because the text format escapes its quotes. */
+    private static final Pattern LABEL = Pattern.compile("[{,]namespace=\"([a-z0-9-]+)\"");
+
+    private final Supplier<String> metrics;
+    private final Supplier<Map<String, String>> namespaceIds;
+    private final Ticker ticker;
+    private @Nullable Snapshot latest; // guarded by this
+
+    private record Snapshot(Map<String, String> namespaceIds, List<Family> families, long takenAt) {}
+
+    /** A metric's comment lines, and the lines of its series by namespace. */
+    private record Family(StringBuilder header, Map<String, String> series) {}
+
+    /**
+     * @param metrics returns all metrics in Prometheus' text format
+     * @param namespaceIds returns the IDs of the served namespaces, by name
+     */
+    public NamespaceSeries(Supplier<String> metrics, Supplier<Map<String, String>> namespaceIds, Ticker ticker) {
+        this.metrics = metrics;
+        this.namespaceIds = namespaceIds;
+        this.ticker = ticker;
+    }
+
+    /** Returns the series of the matching namespaces in Prometheus' text format. */
+    public String scrape(Predicate<String> canView) {
+        Snapshot snapshot = snapshot();
+        // The snapshot may describe a deleted namespace whose name now belongs to another user.
+        List<String> visible = namespaceIds.get().entrySet().stream()
+                .filter(snapshot.namespaceIds().entrySet()::contains)
+                .map(Map.Entry::getKey)
+                .filter(canView)
+                .sorted()
+                .toList();
+        StringBuilder text = new StringBuilder();
+        for (Family family : snapshot.families()) {
+            // A header without series would reveal that another tenant has this metric.
+            if (visible.stream().anyMatch(family.series()::containsKey)) {
+                text.append(family.header());
+                visible.forEach(name -> text.append(family.series().getOrDefault(name, "")));
+            }
+        }
+        return text.toString();
+    }
+
+    private synchronized Snapshot snapshot() {
+        if (latest == null || ticker.read() - latest.takenAt() >= MAX_AGE.toNanos()) {
+            latest = new Snapshot(namespaceIds.get(), parse(metrics.get()), ticker.read());
+        }
+        return latest;
+    }
+
+    private static List<Family> parse(String text) {
+        List<Family> families = new ArrayList<>();
+        boolean isInHeader = false;
+        for (String line : text.lines().toList()) {
+            boolean isComment = line.startsWith("#");
+            if (families.isEmpty() || line.startsWith("# HELP") || (isComment && !isInHeader)) {
+                families.add(new Family(new StringBuilder(), new LinkedHashMap<>()));
+            }
+            isInHeader = isComment;
+            Family family = families.get(families.size() - 1);
+            Matcher label = LABEL.matcher(line);
+            if (isComment) {
+                family.header().append(line).append('\n');
+            } else if (label.find()) {
+                family.series().merge(label.group(1), line + "\n", String::concat);
+            }
+        }
+        return families;
+    }
+}
