@@ -84,6 +84,7 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.RecordStore;
@@ -157,6 +158,7 @@ public final class AdminConsole implements AutoCloseable {
      */
     AdminConsole(
             GatewayConfig settings,
+            Tenants tenants,
             SslContextFactory.Server tls,
             RecordStore store,
             boolean isClustered,
@@ -178,7 +180,7 @@ public final class AdminConsole implements AutoCloseable {
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
         accounts = new Accounts(
-                store, settings.get(Setting.DATA_DIR), https.host(), InitialPassword.of(settings), random, clock);
+                store, settings.get(Setting.DATA_DIR), https.host(), InitialPassword.of(settings), tenants, random, clock);
         reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
         reset.poll();
         tokens = new ApiTokens(store, random, clock);
@@ -189,12 +191,13 @@ public final class AdminConsole implements AutoCloseable {
                 new FailFastStore(store, freshness),
                 accounts,
                 provider.map(OidcSettings::version).orElse(""),
+                tenants,
                 random,
                 clock);
         ConsoleOrigin origin = new ConsoleOrigin(settings.get(Setting.CONSOLE_URL));
         Optional<AttemptCookies> attempts =
                 provider.isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
-        broadcaster = new ChangeBroadcaster(freshness, timing.live());
+        broadcaster = new ChangeBroadcaster(freshness, tenants, timing.live());
         Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);
@@ -202,7 +205,7 @@ public final class AdminConsole implements AutoCloseable {
         TokenOperations tokenOperations = new TokenOperations(tokens, actions);
         ActionPage action = new ActionPage(pages, actions);
 
-        ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints);
+        ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints, tenants);
         server = Javalin.create(config -> {
             config.jsonMapper(ConsoleJson.mapper());
             https.configure(config, MAX_BODY_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());

@@ -186,6 +186,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         tls = new ConsoleTls(config, gateways.reports(), clock);
         console = new AdminConsole(
                 config,
+                base.tenants(),
                 tls.factory(),
                 gateways.records(),
                 gateways.cluster().status().isPresent(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.admin.accounts.InitialPassword;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +31,7 @@ class SharedAdministratorTest {
     private Accounts start(String gateway, Optional<InitialPassword> password) {
         try {
             return new Accounts(
-                    store, dir.resolve(gateway), "localhost", password, new SecureRandom(), new TestClock());
+                    store, dir.resolve(gateway), "localhost", password, new Tenants(), new SecureRandom(), new TestClock());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -20,6 +20,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.watch.Feed;
@@ -47,7 +48,7 @@ class AdsStreamTest {
     private final AtomicLong nanos = new AtomicLong(77);
     private final ManualScheduler timer = new ManualScheduler(nanos::get);
     private final Deque<Runnable> pool = new ArrayDeque<>();
-    private final Feed feed = new Feed(namespace -> 10, pool::add, nanos::get);
+    private final Feed feed = new Feed(namespace -> 10, new Tenants(), pool::add, nanos::get);
     private final AtomicLong retainedBytes = new AtomicLong();
     /**
      * An action that runs once, when the code under test next reads the clock. The thread pool's tasks read the clock

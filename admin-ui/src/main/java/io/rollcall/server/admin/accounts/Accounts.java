@@ -2,6 +2,7 @@ package io.rollcall.server.admin.accounts;
 
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -40,6 +41,7 @@ public final class Accounts {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@+-]{0,63}");
 
     private final StoredRecords<Account> accounts;
+    private final Tenants tenants;
     private final SecureRandom random;
     private final Clock clock;
     private final PasswordHasher hasher;
@@ -58,9 +60,11 @@ public final class Accounts {
             Path dataDir,
             String host,
             Optional<InitialPassword> initialPassword,
+            Tenants tenants,
             SecureRandom random,
             Clock clock)
             throws IOException {
+        this.tenants = tenants;
         this.random = random;
         this.clock = clock;
         hasher = new PasswordHasher(random);
@@ -104,7 +108,7 @@ public final class Accounts {
     public Optional<Account> verify(String name, String password, boolean isKnownClient) {
         Optional<Account> account = find(name);
         String hash = account.map(Account::password).orElse("");
-        Requester owner = account.map(found -> found.access().caller(name))
+        Requester owner = account.map(found -> found.access().caller(name, tenants))
                 .orElseGet(() -> Requester.in("(" + name + " is unknown)", name));
         // Run the slow Argon2 check even if the account does not exist, so that the response time does not reveal which
         // accounts exist.
@@ -149,7 +153,7 @@ public final class Accounts {
         Account changed = new Account(
                 name,
                 old.access(),
-                hasher.hash(old.access().caller(name), password),
+                hasher.hash(old.access().caller(name, tenants), password),
                 Secrets.generate(random),
                 old.editVersion(),
                 null,
@@ -173,7 +177,7 @@ public final class Accounts {
 
     /** Creates an account whose password does not expire and need not be changed. */
     void create(String name, RoleBindings access, InitialPassword password) throws IOException {
-        create(name, access, hasher.hash(access.caller(name), password.text()), null, List.of());
+        create(name, access, hasher.hash(access.caller(name, tenants), password.text()), null, List.of());
     }
 
     /** Gives an account a new one-time password, and returns that password. */

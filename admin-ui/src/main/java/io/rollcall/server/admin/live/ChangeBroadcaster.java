@@ -8,6 +8,7 @@ import io.rollcall.server.access.https.limits.FairPool.Permit;
 import io.rollcall.server.access.https.limits.LimitExceededException;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.Freshness;
@@ -36,9 +37,10 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ChangeBroadcaster implements AutoCloseable {
 
     private static final int MAX_STREAMS_PER_USER = 50;
-    private static final int MAX_STREAMS_PER_NAMESPACE = 100;
+    private static final int MAX_STREAMS_PER_TENANT = 100;
 
     private final Freshness freshness;
+    private final Tenants tenants;
     private final FairPool openStreams;
     private final LiveTimings timings;
     private final Ticker ticker = Ticker.systemTicker();
@@ -52,10 +54,11 @@ public final class ChangeBroadcaster implements AutoCloseable {
     private long lastAgeRefresh;
     private long lastPing;
 
-    public ChangeBroadcaster(Freshness freshness, LiveTimings timings) {
+    public ChangeBroadcaster(Freshness freshness, Tenants tenants, LiveTimings timings) {
+        this.tenants = tenants;
         this.freshness = freshness;
         this.openStreams = new FairPool(
-                "open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_NAMESPACE, timings.maxStreams());
+                "open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_TENANT, timings.maxStreams());
         this.timings = timings;
         this.lastAgeRefresh = ticker.read();
         this.lastPing = lastAgeRefresh;
@@ -92,7 +95,7 @@ public final class ChangeBroadcaster implements AutoCloseable {
      * @throws LimitExceededException if too many streams are already open
      */
     synchronized EventStream openStream(Viewer viewer, Optional<String> namespace) {
-        Permit permit = openStreams.acquire(viewer.facade().granted().caller(viewer.name()), 1);
+        Permit permit = openStreams.acquire(viewer.facade().granted().caller(viewer.name(), tenants), 1);
         StreamGroup group = groups.computeIfAbsent(
                 new StreamGroup.Scope(viewer.facade().granted(), namespace),
                 scope -> new StreamGroup(

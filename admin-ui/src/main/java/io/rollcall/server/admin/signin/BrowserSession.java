@@ -3,6 +3,7 @@ package io.rollcall.server.admin.signin;
 import io.javalin.http.Context;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.identity.Tenants;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,7 @@ public record BrowserSession(
         return "Session[" + user + "]";
     }
 
-    Requester caller() {
-        return access.caller(user);
+    Requester caller(Tenants tenants) {
+        return access.caller(user, tenants);
     }
 }

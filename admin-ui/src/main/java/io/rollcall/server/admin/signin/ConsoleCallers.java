@@ -5,6 +5,7 @@ import io.rollcall.server.access.https.CallerIdentifier;
 import io.rollcall.server.access.https.MonitoringEndpoint;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.accounts.ApiTokens;
+import io.rollcall.server.base.identity.Tenants;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Determines whose limits apply to a console request, before the request is given a thread. {@link AuthFilter} decides
  * later whether the credentials permit the request.
  */
-public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring)
+public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring, Tenants tenants)
         implements CallerIdentifier {
     /** Holds the largest trust bundle, CRL and key set in base64. */
     private static final int MAX_DEFINITION_BYTES = 9 << 20;
@@ -35,13 +36,13 @@ public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<Monitorin
                 .findFirst()
                 .flatMap(endpoint -> endpoint.caller(authorization))
                 .or(() -> apiToken(authorization))
-                .or(() -> session(request).map(BrowserSession::caller))
+                .or(() -> session(request).map(session -> session.caller(tenants)))
                 .orElse(Requester.ANONYMOUS);
     }
 
     private Optional<Requester> apiToken(@Nullable String authorization) {
         return BearerHeader.token(authorization).flatMap(tokens::find).map(token -> token.access()
-                .caller(token.userName()));
+                .caller(token.userName(), tenants));
     }
 
     private Optional<BrowserSession> session(Request request) {

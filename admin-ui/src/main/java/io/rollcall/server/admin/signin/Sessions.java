@@ -1,9 +1,13 @@
 package io.rollcall.server.admin.signin;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.rollcall.server.access.https.limits.Requester.Payer;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.admin.oidc.OidcUser;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -16,9 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -55,6 +57,7 @@ public final class Sessions {
     private final StoredRecords<StoredSession> sessions;
     private final Accounts accounts;
     private final String oidcVersion;
+    private final Tenants tenants;
     private final SecureRandom random;
     private final Clock clock;
 
@@ -63,11 +66,12 @@ public final class Sessions {
      *     created with a different hash are invalid
      * @throws IOException if the store is unreadable or corrupt
      */
-    public Sessions(RecordStore store, Accounts accounts, String oidcVersion, SecureRandom random, Clock clock)
+    public Sessions(RecordStore store, Accounts accounts, String oidcVersion, Tenants tenants, SecureRandom random, Clock clock)
             throws IOException {
         this.sessions = new StoredRecords<>(store, RecordStore.Kind.SESSION, StoredSession.class);
         this.accounts = accounts;
         this.oidcVersion = oidcVersion;
+        this.tenants = tenants;
         this.random = random;
         this.clock = clock;
     }
@@ -233,26 +237,29 @@ public final class Sessions {
         }
         List<StoredSession> all = List.copyOf(sessions.all());
         if (all.size() >= MAX_SESSIONS) {
-            end(Collections.min(all, busiestNamespaceFirst(all).thenComparing(BY_LAST_USE))
-                    .session());
+            Comparator<StoredSession> order = busiestFirst(all, Payer::tenant)
+                    .thenComparing(busiestFirst(all, payer -> payer))
+                    .thenComparing(BY_LAST_USE);
+            end(Collections.min(all, order).session());
         }
     }
 
     /**
-     * Orders sessions by the number of sessions in their namespace, so that a tenant with many users evicts only its
-     * own sessions (I4). A user with several namespaces is ranked by the namespace that has the fewest sessions.
+     * Orders sessions by the number of sessions in their group, so that a tenant with many users evicts only its own
+     * sessions (I4). A user in several groups is ranked by the group that has the fewest sessions.
      */
-    private static Comparator<StoredSession> busiestNamespaceFirst(List<StoredSession> all) {
-        Map<String, Integer> counts = new HashMap<>();
-        all.forEach(stored -> namespaces(stored).forEach(name -> counts.merge(name, 1, Integer::sum)));
-        return Comparator.comparingInt((StoredSession stored) -> namespaces(stored).stream()
-                        .mapToInt(name -> counts.getOrDefault(name, 0))
+    private Comparator<StoredSession> busiestFirst(List<StoredSession> all, Function<Payer, Object> group) {
+        Multiset<Object> counts = HashMultiset.create();
+        all.forEach(stored -> payers(stored).forEach(payer -> counts.add(group.apply(payer))));
+        return Comparator.comparingInt((StoredSession stored) -> payers(stored).stream()
+                        .map(group)
+                        .mapToInt(counts::count)
                         .min()
                         .orElseThrow())
                 .reversed();
     }
 
-    private static Set<String> namespaces(StoredSession stored) {
-        return stored.session().caller().namespaces();
+    private Set<Payer> payers(StoredSession stored) {
+        return stored.session().caller(tenants).payers();
     }
 }

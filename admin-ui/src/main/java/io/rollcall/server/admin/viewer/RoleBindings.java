@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.Team;
 import io.rollcall.server.tenant.state.Teams;
@@ -14,11 +15,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -195,16 +194,14 @@ public record RoleBindings(
     }
 
     /** Returns the party whose limits apply to the requests of a user or API token that has these roles. */
-    public Requester caller(String user) {
+    public Requester caller(String user, Tenants tenants) {
         if (canManageAccounts()) {
             return Requester.administrator(user);
         }
         if (canViewAll()) {
             return Requester.in("(all namespaces)", user);
         }
-        Set<String> charged = new TreeSet<>(namespaces.keySet());
-        teams.keySet().forEach(id -> charged.add("(team " + id + ")"));
-        return charged.isEmpty() ? Requester.in("(no namespace)", user) : new Requester(user, charged, false);
+        return Requester.of(user, namespaces.keySet(), teams.keySet(), tenants);
     }
 
     /** Returns a human-readable description, such as {@code operator of team ml, alpha, beta}. */

@@ -3,6 +3,9 @@ package io.rollcall.server.admin.viewer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.access.https.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester.Payer;
+import io.rollcall.server.base.identity.Tenant;
+import io.rollcall.server.base.identity.Tenants;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -10,10 +13,10 @@ import org.junit.jupiter.api.Test;
 class RoleBindingsTest {
     @Test
     void i4_onlyAdministratorsOfAllNamespaces_useReservedCapacity() {
-        assertThat(RoleBindings.everywhere(Role.ADMINISTRATOR).caller("ann")).isEqualTo(Requester.administrator("ann"));
-        assertThat(RoleBindings.everywhere(Role.VIEWER).caller("ann"))
+        assertThat(RoleBindings.everywhere(Role.ADMINISTRATOR).caller("ann", new Tenants())).isEqualTo(Requester.administrator("ann"));
+        assertThat(RoleBindings.everywhere(Role.VIEWER).caller("ann", new Tenants()))
                 .isEqualTo(Requester.in("(all namespaces)", "ann"));
-        assertThat(RoleBindings.in(List.of("alpha", "beta"), Role.ADMINISTRATOR).caller("ann"))
-                .isEqualTo(new Requester("ann", Set.of("alpha", "beta"), false));
+        assertThat(RoleBindings.in(List.of("alpha", "beta"), Role.ADMINISTRATOR).caller("ann", new Tenants()))
+                .isEqualTo(new Requester("ann", Set.of(new Payer(Tenant.single("alpha"), "alpha"), new Payer(Tenant.single("beta"), "beta")), false));
     }
 }

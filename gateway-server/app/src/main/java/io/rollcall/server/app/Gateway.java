@@ -127,6 +127,7 @@ public final class Gateway implements AutoCloseable {
                 namespace -> quotas.of(namespace).watchers(),
                 listeners);
         DeletionService deletion = tenants.attach(base, nodes.registry(), cluster);
+        audit.startRetention();
         gateways = ClusterPart.join(base, nodes, access, cluster, records, reports);
 
         api = new ApiPart(base, nodes, access, gateways, tenants, serving);

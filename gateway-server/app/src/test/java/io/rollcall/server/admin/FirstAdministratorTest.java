@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -135,6 +136,7 @@ class FirstAdministratorTest extends GatewayConsoleTest {
                 directory.resolve("second"),
                 "localhost",
                 Optional.empty(),
+                new Tenants(),
                 new SecureRandom(),
                 new TestClock());
         assertThat(shared.get(Kind.ACCOUNT, "admin")).isEqualTo(first);

@@ -5,6 +5,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.alarm.OpenFilesAlarm;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.logging.OpenFilesLogFilter;
 import io.rollcall.server.base.system.OpenFiles;
 import io.rollcall.server.base.threads.Lifecycle;
@@ -31,6 +32,7 @@ public record BasePart(
         Consumer<Optional<NamespaceName>> onChange,
         Watchdog watchdog,
         SharedExecutors threads,
+        Tenants tenants,
         Clock clock,
         Ticker ticker) {
     /** Starts the shared threads, and the alarm for open files. */
@@ -45,7 +47,7 @@ public record BasePart(
         lifecycle.register(OpenFilesLogFilter.install(alarms));
         SharedExecutors threads = lifecycle.register(new SharedExecutors(watchdog));
         threads.repeat(new OpenFilesAlarm(alarms, OpenFiles::count, OpenFiles.limit())::check, Duration.ofSeconds(1));
-        return new BasePart(config, lifecycle, alarms, onChange, watchdog, threads, clock, ticker);
+        return new BasePart(config, lifecycle, alarms, onChange, watchdog, threads, new Tenants(), clock, ticker);
     }
 
     /** Reports a change in a namespace to {@link #onChange}. */

@@ -5,6 +5,7 @@ import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
@@ -108,6 +109,11 @@ public final class Registry implements AutoCloseable {
         for (NamespaceName name : names) {
             serve(name, stored.containsKey(name) ? stored.get(name).history() : List.of());
         }
+    }
+
+    /** Makes a team's namespaces share one turn of the writer. Until this call, each namespace is its own tenant. */
+    void shareAmong(Tenants tenants) {
+        writer.shareAmong(tenants);
     }
 
     private synchronized NamespaceRegistry addNamespace(NamespaceName name, NamespaceState state) {

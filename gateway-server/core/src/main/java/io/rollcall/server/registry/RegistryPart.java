@@ -46,14 +46,16 @@ public record RegistryPart(
         Leases leases = new Leases(ticker);
         LeaderClaims claims = new LeaderClaims();
         SplitDetector splits = new SplitDetector(ticker);
-        Feed feed = new Feed(maxWatchers, base.threads().watchers, ticker);
+        Feed feed = new Feed(maxWatchers, base.tenants(), base.threads().watchers, ticker);
         DuplicateNodeDetector duplicates = new DuplicateNodeDetector(base.alarms(), ticker);
         List<RegistryListener> listeners = new ArrayList<>(List.of(leases, claims, splits, feed, duplicates));
         listeners.addAll(otherListeners);
         Registry registry =
                 base.lifecycle().register(Registry.open(store, audit, served, listeners, base.clock(), ticker));
+        registry.shareAmong(base.tenants());
         LeaseSweeper sweeper = new LeaseSweeper(registry, leases, leaseSettings, ticker, base.clock());
 
+        base.threads().repeat(feed::updateShares, Duration.ofSeconds(5));
         base.threads().repeat(feed::notifyProgress, Duration.ofSeconds(5));
         registry.freshness()
                 .poll(

@@ -4,6 +4,8 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.TenantQueue;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.CatchAll;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
@@ -25,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that executes commands. It serves namespaces in round-robin order, skipping those without queued
+ * The single thread that executes commands. It serves tenants in round-robin order, skipping those without queued
  * commands. Each iteration of the thread's loop is called a turn. In a turn, the thread computes the changes for a
- * limited number of commands per namespace and writes those changes to the audit log. The thread then commits the
+ * limited number of commands per tenant and writes those changes to the audit log. The thread then commits the
  * changes to the store in one batch, and only afterward makes them visible to readers.
  *
  * <p>Commands that arrive during a commit wait for the next batch, so batches grow with the store's latency and one
@@ -41,12 +43,12 @@ final class RegistryWriter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RegistryWriter.class);
 
     /**
-     * The maximum number of commands that the writer takes from one namespace in each iteration of its loop, so that a
-     * busy tenant cannot starve the others.
+     * The maximum number of commands that the writer takes from one tenant in each iteration of its loop, so that a
+     * busy tenant cannot starve the others. A team's waiting namespaces divide this number equally.
      */
     private static final int COMMANDS_PER_TURN = 64;
 
-    private static final int NAMESPACES_PER_BATCH = 64;
+    private static final int TENANTS_PER_BATCH = 64;
     private static final long IDLE_MILLIS = 200;
     private static final String DISK = "the disk that holds the store or the audit log";
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
@@ -60,12 +62,15 @@ final class RegistryWriter implements AutoCloseable {
      * namespace.
      */
     private final BlockingQueue<Optional<NamespaceRegistry>> ready = new LinkedBlockingQueue<>();
+    /** The namespaces that have left {@link #ready} and wait for their turn. Accessed only by the writer thread. */
+    private final TenantQueue<NamespaceRegistry> waiting = new TenantQueue<>();
     /** The tasks that handle notifications from the store (ownership changes and commits), in order of arrival. */
     private final Queue<Runnable> storeEvents = new ConcurrentLinkedQueue<>();
 
     private final ThreadHeartbeat heartbeat = new ThreadHeartbeat("registry-writer");
     private final Thread thread = new Thread(this::run, heartbeat.name());
     private volatile Predicate<CallIdentity> isRevoked = identity -> false;
+    private volatile Tenants tenants = new Tenants();
     private volatile boolean isClosed;
     /**
      * Set once the writer thread has stopped reading the {@code ready} queue. From then on, a thread that adds a
@@ -93,6 +98,10 @@ final class RegistryWriter implements AutoCloseable {
 
     void refuseCallers(Predicate<CallIdentity> condition) {
         isRevoked = condition;
+    }
+
+    void shareAmong(Tenants newTenants) {
+        tenants = newTenants;
     }
 
     StoreHealth health() {
@@ -142,7 +151,7 @@ final class RegistryWriter implements AutoCloseable {
     }
 
     private void run() {
-        while (!isClosed || !ready.isEmpty()) {
+        while (!isClosed || !ready.isEmpty() || !waiting.isEmpty()) {
             heartbeat.beat();
             try {
                 turn(IDLE_MILLIS);
@@ -157,15 +166,17 @@ final class RegistryWriter implements AutoCloseable {
 
     /** Executes one round of queued commands, waiting up to {@code idleMillis} if there are none. */
     void turn(long idleMillis) throws InterruptedException {
-        Optional<NamespaceRegistry> first = ready.poll(idleMillis, TimeUnit.MILLISECONDS);
+        Optional<NamespaceRegistry> first =
+                waiting.isEmpty() ? ready.poll(idleMillis, TimeUnit.MILLISECONDS) : Optional.empty();
         runScheduledTasks();
         if (inDoubt != null) {
             ThreadHeartbeat.whileWaitingFor(DISK, () -> tryWrite(this::resolveInDoubt));
         }
         if (first != null) {
             List<Optional<NamespaceRegistry>> woken = new ArrayList<>(List.of(first));
-            ready.drainTo(woken, NAMESPACES_PER_BATCH - 1);
-            write(woken.stream().flatMap(Optional::stream).toList());
+            ready.drainTo(woken);
+            woken.forEach(entry -> entry.ifPresent(namespace -> waiting.add(tenants.of(namespace.name()), namespace)));
+            write(nextTurn());
         }
         // A standby's writer is never idle while other gateways keep committing, but must also notice a recovery.
         if (inDoubt == null && !health.isWritable() && (first == null || health.isProbeDue())) {
@@ -173,7 +184,19 @@ final class RegistryWriter implements AutoCloseable {
         }
     }
 
-    private void write(List<NamespaceRegistry> turn) {
+    /** A namespace's part of one turn. */
+    private record Allowance(NamespaceRegistry namespace, int commands) {}
+
+    private List<Allowance> nextTurn() {
+        List<Allowance> turn = new ArrayList<>();
+        for (int left = Math.min(waiting.tenants(), TENANTS_PER_BATCH); left > 0; left--) {
+            List<NamespaceRegistry> namespaces = waiting.takeTurn(COMMANDS_PER_TURN);
+            namespaces.forEach(namespace -> turn.add(new Allowance(namespace, COMMANDS_PER_TURN / namespaces.size())));
+        }
+        return turn;
+    }
+
+    private void write(List<Allowance> turn) {
         List<Decision> decisions = new ArrayList<>();
         try {
             // Catch unexpected errors, because this thread is shared by all tenants and must keep running, and every
@@ -183,12 +206,12 @@ final class RegistryWriter implements AutoCloseable {
                 decisions.forEach(decision -> decision.fail(error));
             });
         } finally {
-            turn.forEach(NamespaceRegistry::finishTurn);
+            turn.forEach(allowance -> allowance.namespace().finishTurn());
         }
     }
 
-    private void decideAndCommit(List<NamespaceRegistry> turn, List<Decision> decisions) {
-        turn.forEach(namespace -> decide(namespace, decisions));
+    private void decideAndCommit(List<Allowance> turn, List<Decision> decisions) {
+        turn.forEach(allowance -> decide(allowance.namespace(), allowance.commands(), decisions));
         List<Batch> remaining = new ArrayList<>(Batch.pack(decisions, store.limits()));
         try {
             while (!remaining.isEmpty()) {
@@ -210,14 +233,14 @@ final class RegistryWriter implements AutoCloseable {
     }
 
     /**
-     * Computes the changes of up to {@code COMMANDS_PER_TURN} queued commands of a namespace. Each command sees the
+     * Computes the changes of up to {@code maxCommands} queued commands of a namespace. Each command sees the
      * uncommitted changes of the commands before it.
      */
-    private void decide(NamespaceRegistry namespace, List<Decision> decisions) {
+    private void decide(NamespaceRegistry namespace, int maxCommands, List<Decision> decisions) {
         NamespaceState state = namespace.state();
         // The flag is read only once, so that an erasure never shares a commit with other changes of its namespace.
         boolean isSuspended = namespace.isSuspended();
-        for (Pending<?> pending : namespace.dequeue(COMMANDS_PER_TURN)) {
+        for (Pending<?> pending : namespace.dequeue(maxCommands)) {
             if (!namespace.isOwner()) {
                 pending.reply().completeExceptionally(NamespaceRegistry.notOwner());
             } else if (isSuspended != pending.command() instanceof EraseNamespace) {

@@ -37,7 +37,7 @@ public record TenantPart(
             throws IOException {
         DamagedRecords records = new DamagedRecords(store);
         GatewayBudget budget = new GatewayBudget(
-                Runtime.getRuntime().maxMemory(), base.config().get(Setting.MAX_CONNECTIONS));
+                Runtime.getRuntime().maxMemory(), base.config().get(Setting.MAX_CONNECTIONS), base.tenants());
         NamespaceQuotas quotas = new NamespaceQuotas(Map.of(), budget);
 
         CertificateBlocklist blocklist = new CertificateBlocklist(records, budget);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.TestTicker;
@@ -21,8 +22,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the registry's writer thread, including concurrent commands, store failures, unexpected errors and shutdown.
@@ -199,6 +204,35 @@ class RegistryWriterTest {
         assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), 1, 11))
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining("the gateway is shutting down");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 64", "20, 60", "70, 64"})
+    void i4_aTeamGetsOneTurn_whichItsNamespacesShare(int namespaces, int commandsOfTeam) throws Exception {
+        List<NamespaceName> team = IntStream.range(0, namespaces)
+                .mapToObj(number -> new NamespaceName("ci-" + number))
+                .toList();
+        List<NamespaceName> all = Stream.concat(team.stream(), Stream.of(BETA)).toList();
+        SteppedRegistry stepped = new SteppedRegistry(store, new DiscardingAuditSink(), all, List.of(), () -> 0);
+        Registry registry = stepped.registry();
+        Tenants tenants = new Tenants();
+        registry.shareAmong(tenants);
+        for (NamespaceName name : all) {
+            IntStream.rangeClosed(1, 70).forEach(node -> registry.of(name).submit(Registrations.command(node, node)));
+        }
+        team.forEach(name -> tenants.put(name.value(), "ci"));
+
+        stepped.turn();
+        assertThat(registry.of(BETA).state().liveCount()).isEqualTo(64);
+        assertThat(team.stream()
+                        .mapToInt(name -> registry.of(name).state().liveCount())
+                        .sum())
+                .isEqualTo(commandsOfTeam);
+
+        stepped.turn();
+        assertThat(team).allMatch(name -> registry.of(name).state().liveCount() > 0);
+        IntStream.range(0, 80).forEach(turn -> stepped.turn());
+        assertThat(all).allMatch(name -> registry.of(name).state().liveCount() == 70);
     }
 
     private record CrashingCommand() implements Command<String> {

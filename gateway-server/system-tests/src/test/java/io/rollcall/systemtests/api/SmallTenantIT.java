@@ -3,8 +3,11 @@ package io.rollcall.systemtests.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.issuer.Credential;
 import io.rollcall.join.JoinToken;
 import io.rollcall.systemtests.api.OpenStreamsIT.Kind;
 import io.rollcall.systemtests.harness.AdminCli;
@@ -138,14 +141,7 @@ class SmallTenantIT {
     void i4_aStoppedTenant_startsItsEightyEnrolledMachines_andRevokesOne() throws Throwable {
         GatewayProcess gateway = startWithOneGibibyte(2);
         AdminCli admin = AdminCli.at(gateway);
-        admin.ok("namespace create shop --set node-timeout=1h");
-        JoinToken token = JoinToken.parse(
-                admin.ok("join-token create shop --uses 80 --node-ids 0-79").out());
-        List<Reply> machines = new ArrayList<>();
-        while (machines.size() < 80) {
-            machines.add(await().until(
-                            () -> new EnrollmentClient("shop").enroll(gateway, token), reply -> reply.status() == 200));
-        }
+        List<Reply> machines = enroll(gateway, "shop", 80);
         unreadReplies(gateway).execute();
 
         for (int id = 0; id < 80; id++) {
@@ -203,5 +199,110 @@ class SmallTenantIT {
         });
 
         awaitAlarm(gateway, "connection_budget");
+    }
+
+    /** Without teams, the same namespaces are twenty tenants, which exhaust the reserve. Those rows are the control. */
+    @ParameterizedTest
+    @CsvSource({
+        "TOO_MANY_CONNECTIONS, true",
+        "TOO_MANY_CONNECTIONS, false",
+        "MEMORY_BUDGET_EXHAUSTED, true",
+        "MEMORY_BUDGET_EXHAUSTED, false"
+    })
+    @Tag("long")
+    void i4_clustersRestart_besideATeamWithTwentyGreedyNamespaces(String reason, boolean hasTeams) throws Exception {
+        boolean isMemory = EXHAUSTED.endsWith(reason);
+        GatewayProcess gateway = builder(1, 0)
+                .enrollment()
+                .options("--max-connections=1200")
+                .startProcess(new GatewayJvm().heap(isMemory ? "256m" : "683m"));
+        open.push(gateway);
+        List<Reply> greedy = new ArrayList<>();
+        for (int number = 0; number < 20; number++) {
+            greedy.addAll(enroll(gateway, "ml-ci" + number, 1));
+        }
+        List<Reply> otherTeam = enroll(gateway, "web-shop", 20);
+        List<Reply> sameTeam = enroll(gateway, "ml-db", 3);
+        List<List<MemberChannel>> running = List.of(start(gateway, otherTeam, 1), start(gateway, sameTeam, 1));
+        assertThat(running).extracting(List::size).containsExactly(20, 3);
+        if (hasTeams) {
+            AdminCli.at(gateway).ok("team create ml --max-namespaces 50 --adopt");
+            AdminCli.at(gateway).ok("team create web --adopt");
+        }
+
+        for (List<MemberChannel> cluster : running) {
+            for (int id = 0; id < cluster.size(); id++) {
+                NodeCalls.leave(cluster.get(id), id, request -> request.setIncarnation(1));
+                cluster.get(id).close();
+            }
+        }
+        int held = 0;
+        for (Reply machine : greedy) {
+            held += openUntilRefused(gateway, machine, isMemory ? HeldStreams.STREAMS_PER_CONNECTION : 1, reason);
+        }
+        int ofOtherTeam = start(gateway, otherTeam, 2).size();
+        int ofSameTeam = start(gateway, sameTeam, 2).size();
+
+        System.out.printf(
+                "%s, teams %s: beside %d streams, %d of 20 and %d of 3 nodes restarted%n",
+                reason, hasTeams, held, ofOtherTeam, ofSameTeam);
+        assertThat(ofSameTeam).isEqualTo(3);
+        if (hasTeams) {
+            assertThat(ofOtherTeam).isEqualTo(20);
+            assertThat(AdminCli.at(gateway).run("namespace create ml-more").err()).contains("its part of the reserve");
+            AdminCli.at(gateway).ok("team create docs");
+            AdminCli.at(gateway).ok("namespace create docs-site");
+        } else {
+            assertThat(ofOtherTeam).isLessThanOrEqualTo(8);
+        }
+    }
+
+    private static List<Reply> enroll(RunningGateway gateway, String namespace, int nodes) throws Exception {
+        AdminCli admin = AdminCli.at(gateway);
+        admin.ok("namespace create " + namespace + " --set node-timeout=1h");
+        JoinToken token = JoinToken.parse(
+                admin.ok("join-token create " + namespace + " --uses " + nodes + " --node-ids 0-99")
+                        .out());
+        List<Reply> machines = new ArrayList<>();
+        while (machines.size() < nodes) {
+            machines.add(await().until(
+                            () -> new EnrollmentClient(namespace).enroll(gateway, token),
+                            reply -> reply.status() == 200));
+        }
+        return machines;
+    }
+
+    /** Registers each machine once, and returns the connections of those that the budget admits. */
+    private List<MemberChannel> start(RunningGateway gateway, List<Reply> machines, long incarnation) throws Exception {
+        List<MemberChannel> started = new ArrayList<>();
+        for (int id = 0; id < machines.size(); id++) {
+            try {
+                started.add(register(machines.get(id).connect(gateway), id, incarnation));
+            } catch (StatusRuntimeException refused) {
+                assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+                open.pop().close();
+            }
+        }
+        return started;
+    }
+
+    /** Opens connections with this many streams each, and returns the number of streams that stay open. */
+    private int openUntilRefused(RunningGateway gateway, Reply machine, int streams, String reason) throws Exception {
+        DevCredentials node = new DevCredentials(
+                new Credential(machine.key().getPrivate(), machine.certificate()), machine.field("token"));
+        int held = 0;
+        HeldStreams connection;
+        do {
+            connection = new HeldStreams(gateway, node);
+            open.push(connection);
+            connection.open(Kind.HEALTH_WATCH.streamSpec(Map.ofEntries(HeldStreams.bearer(node))), streams);
+            connection.drain();
+            held += connection.stillOpen();
+        } while (connection.closeReasons().isEmpty());
+        assertThat(connection.closeReasons()).containsOnlyKeys("RESOURCE_EXHAUSTED " + reason);
+        if (connection.stillOpen() == 0) {
+            connection.close();
+        }
+        return held;
     }
 }

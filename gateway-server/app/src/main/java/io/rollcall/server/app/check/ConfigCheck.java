@@ -25,6 +25,7 @@ import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.logging.WarningCapture;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.base.threads.SharedTimer;
@@ -179,7 +180,7 @@ public final class ConfigCheck {
     /** Returns whether the xDS server is installed and can be loaded. */
     private boolean checkXds() {
         Ticker ticker = Ticker.disabledTicker();
-        Feed feed = new Feed(namespace -> 0, idle, ticker);
+        Feed feed = new Feed(namespace -> 0, new Tenants(), idle, ticker);
         try {
             return !XdsApi.find(new XdsContext(
                             feed,

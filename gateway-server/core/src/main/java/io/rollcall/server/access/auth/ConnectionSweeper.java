@@ -2,6 +2,7 @@ package io.rollcall.server.access.auth;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.TenantQueue;
 import io.rollcall.server.base.threads.CatchAll;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,9 +17,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes the connections and streams whose credentials are no longer valid (I2).
  *
- * <p>Namespaces take turns, and each turn is a separate task. A namespace with many or expensive connections therefore
- * delays neither the revocations of other namespaces nor the thread's watchdog heartbeat (I4). A namespace's next sweep
- * starts on schedule, even if other namespaces are still being swept.
+ * <p>Tenants take turns, and then their namespaces, and each turn is a separate task. A tenant with many or expensive
+ * connections therefore delays neither the revocations of others nor the thread's watchdog heartbeat (I4). A
+ * namespace's next sweep starts on schedule, even if other namespaces are still being swept.
  */
 public final class ConnectionSweeper {
     private static final Logger log = LoggerFactory.getLogger(ConnectionSweeper.class);
@@ -29,6 +30,7 @@ public final class ConnectionSweeper {
     private final Ticker ticker;
     private final AtomicBoolean isSweepDue = new AtomicBoolean();
     private final Set<NamespaceName> inProgress = new HashSet<>();
+    private final TenantQueue<Runnable> turns = new TenantQueue<>();
 
     /** @param thread a single thread that runs tasks in the order of their submission */
     public ConnectionSweeper(Connections connections, Executor thread, Ticker ticker) {
@@ -60,8 +62,9 @@ public final class ConnectionSweeper {
     }
 
     private void scheduleTurn(NamespaceName namespace, Iterator<Connection> remaining) {
+        turns.add(connections.tenantOf(namespace), () -> runTurn(namespace, remaining));
         try {
-            thread.execute(() -> runTurn(namespace, remaining));
+            thread.execute(() -> turns.takeTurn(1).forEach(Runnable::run));
         } catch (RejectedExecutionException shuttingDown) {
             inProgress.remove(namespace);
         }

@@ -13,6 +13,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.RequiredCredentials;
+import io.rollcall.server.base.identity.Tenant;
 import io.rollcall.server.registry.Freshness;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -92,6 +93,10 @@ public final class Connections {
         this.listener = listener;
         this.freshness = freshness;
         this.clock = clock;
+    }
+
+    Tenant tenantOf(NamespaceName namespace) {
+        return quotas.budget().tenants().of(namespace);
     }
 
     /**

@@ -41,7 +41,7 @@ final class ConnectionLimiter implements Connection.Listener {
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     private static final int MAX_TRUSTED_PER_USER = 32;
-    private static final int MAX_TRUSTED_PER_NAMESPACE = 64;
+    private static final int MAX_TRUSTED_PER_TENANT = 64;
 
     private final ClientLimits limits;
     private final FairPool trusted;
@@ -55,7 +55,7 @@ final class ConnectionLimiter implements Connection.Listener {
     ConnectionLimiter(ClientLimits limits, Ticker ticker) {
         this.limits = limits;
         this.trusted =
-                new FairPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_NAMESPACE, limits.maxTrusted());
+                new FairPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_TENANT, limits.maxTrusted());
         this.untrusted = new UntrustedConnections(limits);
         this.ticker = ticker;
         this.logLines = TokenBuckets.oncePer(LOG_INTERVAL, ticker);

@@ -9,14 +9,14 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the requests, threads and response memory of each user and each namespace (I4). The limits leave room for a
+ * Limits the requests, threads and response memory of each user and each tenant (I4). The limits leave room for a
  * browser with 50 tabs, each of which has an event stream and a refresh request open. Thread-safe.
  *
  * <p>Health probes bypass these limits. They always find a thread, because the server has more threads than all other
  * requests together may use.
  */
 final class RequestLimiter {
-    private static final int THREADS_PER_NAMESPACE = 6;
+    private static final int THREADS_PER_TENANT = 6;
     private static final int TENANT_THREADS = 32;
 
     /** Exceeds the number of threads that can wait for password checks and for the OIDC provider. */
@@ -25,7 +25,7 @@ final class RequestLimiter {
     private static final int THREADS_PER_NETWORK = ANONYMOUS_THREADS / 2;
 
     /** The maximum number of threads that run handlers. Administrators and metrics scrapers each have a reserve. */
-    static final int MAX_THREADS = TENANT_THREADS + 2 * THREADS_PER_NAMESPACE + ANONYMOUS_THREADS;
+    static final int MAX_THREADS = TENANT_THREADS + 2 * THREADS_PER_TENANT + ANONYMOUS_THREADS;
 
     private static final long MIB = 1 << 20;
 
@@ -40,7 +40,7 @@ final class RequestLimiter {
 
     RequestLimiter(Executor executor) {
         authenticatedThreads =
-                new FairExecutor(new FairPool("threads", 3, THREADS_PER_NAMESPACE, TENANT_THREADS), executor);
+                new FairExecutor(new FairPool("threads", 3, THREADS_PER_TENANT, TENANT_THREADS), executor);
         anonymousThreads = new FairExecutor(
                 new FairPool("threads", THREADS_PER_NETWORK, THREADS_PER_NETWORK, ANONYMOUS_THREADS), executor);
     }

@@ -4,6 +4,8 @@ import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenant;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryListener;
@@ -28,11 +30,18 @@ public final class GatewayBudget implements RegistryListener {
     /** The buffers of the network event loops. */
     private static final long BASE_DIRECT_BYTES = 48 << 20;
 
+    private final Tenants tenants;
     private final SharedCapacity memory;
     private final SharedCapacity connections;
     private final Map<NamespaceName, NamespaceBudget> namespaces = new ConcurrentHashMap<>();
 
+    /** Creates a budget whose tenants no other resource uses. */
     public GatewayBudget(long heapBytes, int maxConnections) {
+        this(heapBytes, maxConnections, new Tenants());
+    }
+
+    public GatewayBudget(long heapBytes, int maxConnections, Tenants tenants) {
+        this.tenants = tenants;
         memory = new SharedCapacity(memoryFor(heapBytes));
         connections = new SharedCapacity(maxConnections);
     }
@@ -47,7 +56,8 @@ public final class GatewayBudget implements RegistryListener {
     }
 
     public NamespaceBudget of(NamespaceName namespace) {
-        return namespaces.computeIfAbsent(namespace, absent -> new NamespaceBudget(memory, connections));
+        return namespaces.computeIfAbsent(
+                namespace, name -> new NamespaceBudget(memory, connections, () -> tenants.of(name)));
     }
 
     public NamespaceBudget of(String namespace) {
@@ -74,6 +84,19 @@ public final class GatewayBudget implements RegistryListener {
                     "large namespaces cannot grow, and small ones borrow from a limited reserve",
                     "raise " + limit + ", or lower the quotas of the largest namespaces");
         }
+    }
+
+    public Tenants tenants() {
+        return tenants;
+    }
+
+    /**
+     * Returns whether the team may have another namespace. While the budget is exhausted, new shares come out of the
+     * reserve, which a team could otherwise use up by creating namespaces.
+     */
+    public boolean hasRoomForNamespace(Tenant team) {
+        return memory.hasRoomForShare(team, NamespaceBudget.SHARE_BYTES)
+                && connections.hasRoomForShare(team, NamespaceBudget.SHARE_CONNECTIONS);
     }
 
     /** Returns the memory, in bytes. */

@@ -1,12 +1,15 @@
 package io.rollcall.server.access.limits;
 
+import io.rollcall.server.access.limits.SharedCapacity.Purpose;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.Tenant;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * One namespace's part of the {@link GatewayBudget}. A live node prepays the memory of a connection and its streams,
@@ -59,10 +62,10 @@ public final class NamespaceBudget {
     private long stateBytes;
     private long prepaidBytes;
 
-    NamespaceBudget(SharedCapacity memory, SharedCapacity connections) {
-        this.memory = memory.new Account();
-        this.connections = connections.new Account();
-        this.records = memory.new Account();
+    NamespaceBudget(SharedCapacity memory, SharedCapacity connections, Supplier<Tenant> tenant) {
+        this.memory = memory.new Account(tenant, Purpose.NODES);
+        this.connections = connections.new Account(tenant, Purpose.NODES);
+        this.records = memory.new Account(tenant, Purpose.RECORDS);
         addRecords(-INCLUDED_RECORD_BYTES);
     }
 

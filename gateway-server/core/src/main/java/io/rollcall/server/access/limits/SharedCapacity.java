@@ -1,6 +1,10 @@
 package io.rollcall.server.access.limits;
 
+import io.rollcall.server.base.identity.Tenant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * A resource that the namespaces share (I4). Each account has a guaranteed share, and borrows beyond it while there is
@@ -11,7 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *   | shares | lent to any account: 3/4 | lent only to small accounts: 1/4 | for new shares |
  * </pre>
  *
- * Without the last quarter, a large tenant could take whatever a small one releases while its nodes restart.
+ * Without the last quarter, a large tenant could take whatever a small one releases while its nodes restart. That
+ * quarter is the reserve. All accounts of a team together get no more of it than one small account. Only what the team
+ * has taken from the reserve counts, so its small namespaces can still restart beside its large ones.
  */
 public final class SharedCapacity {
     /** One part in this many cannot be borrowed, so that tenants cannot prevent the creation of a namespace. */
@@ -26,6 +32,17 @@ public final class SharedCapacity {
     private final AtomicLong shares = new AtomicLong();
     private final AtomicLong pollsUntilQuiet = new AtomicLong();
     private final AtomicLong claimed = new AtomicLong();
+
+    /** The part of the reserve that each team holds. Guarded by {@code this}, and unused while the reserve is. */
+    private final Map<Borrower, Long> reserveLoans = new HashMap<>();
+
+    /** A tenant has a separate loan for each purpose. */
+    enum Purpose {
+        NODES,
+        RECORDS
+    }
+
+    private record Borrower(Tenant tenant, Purpose purpose) {}
 
     SharedCapacity(long capacity) {
         this.capacity = capacity;
@@ -42,32 +59,74 @@ public final class SharedCapacity {
 
     /** Returns whether large accounts cannot borrow, or an account was refused within the last polls. */
     boolean pollExhausted() {
-        return pollsUntilQuiet.getAndDecrement() > 0 || claimed() > limitFor(capacity);
+        return pollsUntilQuiet.getAndDecrement() > 0 || claimed() > reserveStart();
     }
 
-    /** Returns the sum of the claims up to which an account with this loan may borrow. */
-    private long limitFor(long loan) {
-        long limit = capacity - capacity / RESERVED_PART;
-        long lendable = Math.max(0, limit - shares.get());
-        return loan <= lendable / SMALL_PART ? limit : limit - lendable / 4;
+    private long reserveEnd() {
+        return capacity - capacity / RESERVED_PART;
     }
 
-    private boolean tryBorrow(long amount, long resultingLoan) {
-        long limit = limitFor(resultingLoan);
+    private long lendable() {
+        return Math.max(0, reserveEnd() - shares.get());
+    }
+
+    private long reserveStart() {
+        return reserveEnd() - lendable() / 4;
+    }
+
+    private long maxSmallLoan() {
+        return lendable() / SMALL_PART;
+    }
+
+    private boolean tryClaim(long amount, long limit) {
         return claimed.getAndUpdate(before -> before + amount <= limit ? before + amount : before) + amount <= limit;
     }
 
+    /** Returns whether another share would keep the team within its part of the reserve. */
+    synchronized boolean hasRoomForShare(Tenant team, long share) {
+        return reserveLoanAfter(new Borrower(team, Purpose.NODES), share, claimed() + share) <= maxSmallLoan();
+    }
+
+    private synchronized boolean tryBorrowFromReserve(Borrower borrower, long amount) {
+        if (reserveLoanAfter(borrower, amount, claimed() + amount) > maxSmallLoan()
+                || !tryClaim(amount, reserveEnd())) {
+            return false;
+        }
+        updateReserveLoan(borrower, amount);
+        return true;
+    }
+
+    /** A release repays the reserve first, and no team can hold more of the reserve than is in use. */
+    private long reserveLoanAfter(Borrower borrower, long growth, long claimedAfter) {
+        return Math.max(0, Math.min(reserveLoans.getOrDefault(borrower, 0L) + growth, claimedAfter - reserveStart()));
+    }
+
+    private synchronized void updateReserveLoan(Borrower borrower, long growth) {
+        if (claimed() <= reserveStart()) {
+            reserveLoans.clear();
+        } else if (borrower.tenant().isTeam()) { // Any other tenant has one account, whose loan is already limited.
+            reserveLoans.put(borrower, reserveLoanAfter(borrower, growth, claimed()));
+        }
+    }
+
     final class Account {
+        private final Supplier<Tenant> tenant;
+        private final Purpose purpose;
         private long share;
         private long stored;
         private long prepaid;
         private long open;
 
+        Account(Supplier<Tenant> tenant, Purpose purpose) {
+            this.tenant = tenant;
+            this.purpose = purpose;
+        }
+
         synchronized void setShare(long amount) {
             long before = claim(0, 0, 0);
             shares.addAndGet(amount - share);
             share = amount;
-            claimed.addAndGet(claim(0, 0, 0) - before);
+            charge(claim(0, 0, 0) - before);
         }
 
         /** Returns false, and changes nothing, if the account would have to borrow more than is left. */
@@ -95,8 +154,24 @@ public final class SharedCapacity {
             prepaid += morePrepaid;
             open += moreOpen;
             if (growth != 0) { // Most calls stay within the claim, and need not contend for the shared counter.
-                claimed.addAndGet(growth);
+                charge(growth);
             }
+        }
+
+        private boolean tryBorrow(long amount, long resultingLoan) {
+            return tryClaim(amount, reserveStart())
+                    || (resultingLoan <= maxSmallLoan() && tryBorrowFromReserve(borrower(), amount));
+        }
+
+        private void charge(long growth) {
+            long before = claimed.getAndAdd(growth);
+            if (Math.max(before, before + growth) > reserveStart()) {
+                updateReserveLoan(borrower(), growth);
+            }
+        }
+
+        private Borrower borrower() {
+            return new Borrower(tenant.get(), purpose);
         }
 
         synchronized long claimOn(SharedCapacity resource) {

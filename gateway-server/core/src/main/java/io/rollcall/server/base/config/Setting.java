@@ -419,7 +419,7 @@ public final class Setting<T> {
             "2GiB",
             "16KiB",
             "4096GiB",
-            "Maximum database space for the audit log. When space runs out, the namespaces that use more than an equal"
+            "Maximum database space for the audit log. When space runs out, the tenants that use more than an equal"
                     + " share lose their oldest records.");
     public static final Setting<Boolean> AUDIT_STDOUT =
             flag("audit-stdout", "Also write each audit record to standard output as a line of JSON.");

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The name of a namespace (tenant), which is a lowercase DNS label. The name {@code gateway} is reserved. */
+/** The name of a namespace, which is a lowercase DNS label. The name {@code gateway} is reserved. */
 public record NamespaceName(String value) implements Comparable<NamespaceName> {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 

@@ -1,9 +1,13 @@
 package io.rollcall.server.registry.watch;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenant;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
@@ -27,6 +31,12 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
 
     private final Map<NamespaceName, History> histories = new ConcurrentHashMap<>();
+    private final Tenants tenants;
+
+    /** The tenant whose share each history uses. Updates of this field and the next are guarded by {@code this}. */
+    private final Map<NamespaceName, Tenant> charged = new ConcurrentHashMap<>();
+
+    private final Multiset<Tenant> historiesByTenant = ConcurrentHashMultiset.create();
     private final int maxEntries;
     private final long maxBytes;
     private final ToIntFunction<NamespaceName> maxWatchers;
@@ -41,11 +51,12 @@ public final class Feed implements RegistryListener, AutoCloseable {
      * @param maxWatchers returns the maximum number of watchers for a namespace
      * @param pool the executor that sends messages; it must accept tasks until the registry is closed
      */
-    public Feed(ToIntFunction<NamespaceName> maxWatchers, Executor pool, Ticker ticker) {
+    public Feed(ToIntFunction<NamespaceName> maxWatchers, Tenants tenants, Executor pool, Ticker ticker) {
         this(
                 RegistryStore.RETAINED_ENTRIES,
                 RegistryStore.RETAINED_BYTES,
                 maxWatchers,
+                tenants,
                 PROGRESS_INTERVAL,
                 pool,
                 ticker);
@@ -55,12 +66,14 @@ public final class Feed implements RegistryListener, AutoCloseable {
             int maxEntries,
             long maxBytes,
             ToIntFunction<NamespaceName> maxWatchers,
+            Tenants tenants,
             Duration idle,
             Executor pool,
             Ticker ticker) {
         this.maxEntries = maxEntries;
         this.maxBytes = maxBytes;
         this.maxWatchers = maxWatchers;
+        this.tenants = tenants;
         this.idleNanos = idle.toNanos();
         this.pool = pool;
         this.ticker = ticker;
@@ -68,6 +81,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> entries) {
+        charge(namespace);
         histories.put(
                 namespace,
                 new History(
@@ -75,11 +89,42 @@ public final class Feed implements RegistryListener, AutoCloseable {
                         state,
                         entries,
                         maxEntries,
-                        current -> Math.min(maxBytes, RetainedHistory.maxBytes(histories.size(), current)),
+                        current -> Math.min(maxBytes, shareOf(namespace, current)),
                         () -> maxWatchers.applyAsInt(namespace),
                         pool));
-        if (Integer.bitCount(histories.size() - 1) == 1) {
+    }
+
+    private long shareOf(NamespaceName namespace, NamespaceState state) {
+        Tenant tenant = charged.get(namespace);
+        return RetainedHistory.maxBytes(
+                historiesByTenant.elementSet().size(), tenant == null ? 1 : historiesByTenant.count(tenant), state);
+    }
+
+    /** Moves the histories of adopted namespaces into their team's share. Should be called every few seconds. */
+    public synchronized void updateShares() {
+        charged.keySet().forEach(this::charge);
+    }
+
+    private synchronized void charge(NamespaceName namespace) {
+        Tenant tenant = tenants.of(namespace);
+        Tenant before = charged.put(namespace, tenant);
+        if (tenant.equals(before)) {
+            return;
+        }
+        if (before != null) {
+            historiesByTenant.remove(before);
+        }
+        int siblings = historiesByTenant.add(tenant, 1);
+        int others = siblings > 0 ? siblings : historiesByTenant.elementSet().size() - 1;
+        if (before != null || Integer.bitCount(others) == 1) {
             histories.values().forEach(History::trim);
+        }
+    }
+
+    private synchronized void release(NamespaceName namespace) {
+        Tenant tenant = charged.remove(namespace);
+        if (tenant != null) {
+            historiesByTenant.remove(tenant);
         }
     }
 
@@ -97,6 +142,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     @Override
     public void end(NamespaceName namespace) {
         History history = histories.remove(namespace);
+        release(namespace);
         if (history != null) {
             history.close(RefusedException.namespaceNotServed());
         }

@@ -12,6 +12,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusalListener;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.reload.ReloadListener;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
@@ -79,7 +80,7 @@ public final class Audit implements AutoCloseable {
     private @Nullable AuditStream stream;
 
     /** Opens the database, but writes nothing and starts no thread. */
-    Audit(Path dataDir, @Nullable SqliteStore store, AuditSettings settings, Clock clock, Ticker ticker, Alarms alarms)
+    Audit(Path dataDir, @Nullable SqliteStore store, AuditSettings settings, Tenants tenants, Clock clock, Ticker ticker, Alarms alarms)
             throws IOException {
         Database database = store == null ? AuditDatabase.open(dataDir) : store.database();
         String name = store == null ? AuditDatabase.FILE : SqliteStore.FILE;
@@ -88,7 +89,7 @@ public final class Audit implements AutoCloseable {
         this.trail = new AuditTrail(database, limiter, alarms, clock);
         this.reader = new AuditReader(database.path());
         this.checkpoints = new Checkpoints(dataDir, name, trail, reader, alarms, clock);
-        this.retention = new AuditRetention(settings, trail, reader, checkpoints, alarms, clock);
+        this.retention = new AuditRetention(settings, tenants, trail, reader, checkpoints, alarms, clock);
         this.changes = new ChangeAudit(trail, limiter, clock, store != null);
         this.lastRefusals = new LastRefusals(clock);
         this.access = new AccessAudit(trail, limiter, lastRefusals, clock);
@@ -107,7 +108,7 @@ public final class Audit implements AutoCloseable {
      */
     public static Audit open(BasePart base, Path dataDir, @Nullable SqliteStore store) throws IOException {
         AuditSettings settings = AuditSettings.from(base.config());
-        Audit audit = new Audit(dataDir, store, settings, base.clock(), base.ticker(), base.alarms());
+        Audit audit = new Audit(dataDir, store, settings, base.tenants(), base.clock(), base.ticker(), base.alarms());
         try {
             if (settings.isStreamed()) {
                 audit.stream = new AuditStream(audit.reader, System.out, dataDir, CLOSE_TIMEOUT);
@@ -131,9 +132,13 @@ public final class Audit implements AutoCloseable {
                 .with("process", ProcessHandle.current().pid()));
     }
 
+    /** Starts to delete old records. Call this once, when the {@link Tenants} are known, because they set the shares. */
+    public void startRetention() {
+        repeat(maintenance, RETENTION_PERIOD, () -> maintain(retention::enforce));
+    }
+
     private void startThreads() {
         repeat(writer, FLUSH_PERIOD, () -> flushes.run(trail::flushIfDue));
-        repeat(maintenance, RETENTION_PERIOD, () -> maintain(retention::enforce));
         repeat(maintenance, CHECKPOINT_PERIOD, () -> maintain(checkpoints::writeIfChanged));
         if (stream != null) {
             stream.start();

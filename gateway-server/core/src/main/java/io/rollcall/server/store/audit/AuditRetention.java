@@ -5,15 +5,16 @@ import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.store.audit.AuditShares.Excess;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the oldest records of a chain when they expire, or when the log exceeds its size limit. Each chain is
- * guaranteed an equal share of the limit, and may also use space that other chains leave unused. A chain that stays
- * within its share never loses records to the size limit.
+ * Deletes the oldest records of a chain when they expire, or when the log exceeds its size limit. The
+ * {@link AuditShares} determine which chains lose records to the size limit.
  *
  * <p>Records are deleted in small transactions, so the registry's writer never waits long. Each transaction appends a
  * {@code records-deleted} record to the same chain, which is the only excuse for a gap that the verifier accepts.
@@ -47,10 +47,8 @@ final class AuditRetention {
     /** The fraction of the size limit above which an alarm is raised for each chain that exceeds its share. */
     private static final double ALARM_THRESHOLD = 0.9;
 
-    /** Checkpoints grow with the number of chains, so their share is this fixed fraction of the size limit. */
-    private static final double CHECKPOINT_SHARE = 0.1;
-
     private final AuditSettings settings;
+    private final AuditShares shares;
     private final AuditTrail trail;
     private final AuditReader reader;
     private final Checkpoints checkpoints;
@@ -67,12 +65,14 @@ final class AuditRetention {
 
     AuditRetention(
             AuditSettings settings,
+            Tenants tenants,
             AuditTrail trail,
             AuditReader reader,
             Checkpoints checkpoints,
             Alarms alarms,
             Clock clock) {
         this.settings = settings;
+        this.shares = new AuditShares(tenants);
         this.trail = trail;
         this.reader = reader;
         this.checkpoints = checkpoints;
@@ -97,10 +97,10 @@ final class AuditRetention {
             return;
         }
         Collection<Chain> chains = reader.chains().values();
-        long budget = budget(totalBytes(chains));
-        updateAlarms(totalBytes(chains) > budget * ALARM_THRESHOLD ? overShare(chains, budget) : List.of());
-        settledId = totalBytes(chains) * MAX_OVERHEAD > settings.maxBytes() ? -1 : lastId;
-        if (totalBytes(chains) > budget) {
+        long budget = budget(Chain.totalBytes(chains));
+        updateAlarms(Chain.totalBytes(chains) > budget * ALARM_THRESHOLD ? shares.exceeded(chains, budget) : List.of());
+        settledId = Chain.totalBytes(chains) * MAX_OVERHEAD > settings.maxBytes() ? -1 : lastId;
+        if (Chain.totalBytes(chains) > budget) {
             shrinkTo(budget - Math.min(budget / 20, MAX_HEADROOM_BYTES));
         }
     }
@@ -132,8 +132,8 @@ final class AuditRetention {
         for (boolean hasDeleted = true; hasDeleted; ) {
             hasDeleted = false;
             Collection<Chain> chains = reader.chains().values();
-            long excess = totalBytes(chains) - target;
-            for (Excess over : excess > 0 ? overShare(chains, target) : List.<Excess>of()) {
+            long excess = Chain.totalBytes(chains) - target;
+            for (Excess over : excess > 0 ? shares.exceeded(chains, target) : List.<Excess>of()) {
                 if (deleteBatch(over.chain(), "size", null, Math.min(excess, over.bytes()))
                         .isPresent()) {
                     hasDeleted = true;
@@ -141,28 +141,6 @@ final class AuditRetention {
                 }
             }
         }
-    }
-
-    /** The number of bytes by which a chain exceeds its share. */
-    private record Excess(Chain chain, long bytes) {}
-
-    /** Returns the chains that exceed their share of the budget, the largest excess first. */
-    private static List<Excess> overShare(Collection<Chain> chains, long budget) {
-        List<Chain> others = chains.stream()
-                .filter(chain -> !chain.name().equals(Chain.CHECKPOINTS))
-                .toList();
-        long checkpointShare = Math.min(totalBytes(chains) - totalBytes(others), (long) (budget * CHECKPOINT_SHARE));
-        long share = (budget - checkpointShare) / Math.max(1, others.size());
-        return chains.stream()
-                .map(chain -> new Excess(
-                        chain, chain.bytes() - (chain.name().equals(Chain.CHECKPOINTS) ? checkpointShare : share)))
-                .filter(excess -> excess.bytes() > 0)
-                .sorted(Comparator.comparingLong(Excess::bytes).reversed())
-                .toList();
-    }
-
-    private static long totalBytes(Collection<Chain> chains) {
-        return chains.stream().mapToLong(Chain::bytes).sum();
     }
 
     /**
@@ -247,7 +225,7 @@ final class AuditRetention {
             Subject subject = NamespaceName.parse(chain)
                     .map(namespace -> Subject.of(AlarmType.AUDIT_SHARE, namespace))
                     .orElse(Subject.of(AlarmType.AUDIT_SHARE));
-            if (current.add(subject)) {
+            if (!excess.isDeleted() && current.add(subject)) {
                 alarms.raise(
                         subject,
                         "the audit records of " + chain + " exceed their share of audit-max-size",

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -40,6 +41,10 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
             }
         }
         return chains;
+    }
+
+    static long totalBytes(Collection<Chain> chains) {
+        return chains.stream().mapToLong(Chain::bytes).sum();
     }
 
     Chain afterAppending(String record) {

@@ -139,7 +139,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                 base.threads().timers,
                 base.threads().fetchers,
                 base.ticker());
-        EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.ticker());
+        EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.tenants(), base.ticker());
         EnrollmentAudit enrollmentAudit = new EnrollmentAudit(audit, identity, counts, clock);
         collector = new IdentityCollector(state, limits, enrollmentAudit, clock, base.ticker());
         issuing = authorities.map(keys -> {

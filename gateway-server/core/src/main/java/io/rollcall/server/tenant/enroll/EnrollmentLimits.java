@@ -3,12 +3,18 @@ package io.rollcall.server.tenant.enroll;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.github.bucket4j.Bucket;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.access.https.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester.Payer;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.TokenBuckets;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenant;
+import io.rollcall.server.base.identity.TenantQueue;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
@@ -16,6 +22,11 @@ import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Keeps one node or one tenant from using up the enrollment port or the store (I4). Thread-safe. */
@@ -29,17 +40,21 @@ final class EnrollmentLimits {
     /** Any client can request an unknown token, so few such requests may read the store. */
     private static final Rate LOOKUPS = new Rate(10, 2);
 
+    /** The writes of a team's namespace that do not compete with floods in the team's other namespaces. */
+    private static final Rate GUARANTEED_WRITES = new Rate(10, 1);
+
     private static final int BURST_SECONDS = 5;
 
     /** Fewer than the threads that one network may use, so that other renewals never wait for the store. */
     private static final int MAX_WRITERS = 32;
 
-    private static final int MAX_WRITERS_PER_NAMESPACE = 16;
+    private static final int MAX_WRITERS_PER_TENANT = 16;
     private static final int MAX_BUCKETS = 100_000;
 
     private final Function<NamespaceName, Quotas> quotas;
+    private final Tenants tenants;
     private final FairPool writers =
-            new FairPool("enrollments", MAX_WRITERS_PER_NAMESPACE, MAX_WRITERS_PER_NAMESPACE, MAX_WRITERS);
+            new FairPool("enrollments", MAX_WRITERS_PER_TENANT, MAX_WRITERS_PER_TENANT, MAX_WRITERS);
     private final LoadingCache<Limited, Bucket> buckets;
 
     private record Rate(long burst, long perSecond) {}
@@ -47,7 +62,8 @@ final class EnrollmentLimits {
     /** The rate is part of the key, so that a changed quota gets a new bucket. */
     private record Limited(String name, Rate rate) {}
 
-    EnrollmentLimits(Function<NamespaceName, Quotas> quotas, Ticker ticker) {
+    EnrollmentLimits(Function<NamespaceName, Quotas> quotas, Tenants tenants, Ticker ticker) {
+        this.tenants = tenants;
         this.quotas = quotas;
         buckets = Caffeine.newBuilder()
                 .maximumSize(MAX_BUCKETS)
@@ -103,10 +119,33 @@ final class EnrollmentLimits {
         return tryConsume("", LOOKUPS);
     }
 
-    /** Counts a request that waits for the store, until the permit is closed. */
+    /**
+     * Counts a request that waits for the store, until the permit is closed. A team can have more namespaces than
+     * writers, so all its busy namespaces share one payer, which leaves a quarter of the writers to the others.
+     */
     FairPool.Permit startWrite(Ref namespace) throws EnrollmentRefusedException {
-        return writers.tryAcquire(Requester.in(namespace.name(), namespace.name()))
+        Tenant tenant = tenants.of(namespace.name());
+        boolean isBusy = tenant.isTeam() && !tryConsume(namespace.key("writes"), GUARANTEED_WRITES);
+        Payer payer = isBusy ? Payer.common(tenant) : new Payer(tenant, namespace.name());
+        return writers.tryAcquire(new Requester(namespace.name(), Set.of(payer), false))
                 .orElseThrow(() -> Reason.TOO_MANY_REQUESTS.because("too many nodes are enrolling; retry shortly"));
+    }
+
+    /** Returns at most {@code max} of each tenant's items, which its namespaces contribute in turns. */
+    <T> List<T> limitPerTenant(Map<String, List<T>> byNamespace, int max) {
+        TenantQueue<Map.Entry<String, Iterator<T>>> turns = new TenantQueue<>();
+        byNamespace.forEach((name, items) -> turns.add(tenants.of(name), Map.entry(name, items.iterator())));
+        Multiset<Tenant> counts = HashMultiset.create();
+        List<T> selected = new ArrayList<>();
+        while (!turns.isEmpty()) {
+            Map.Entry<String, Iterator<T>> next = turns.takeTurn(1).get(0);
+            Tenant tenant = tenants.of(next.getKey());
+            if (next.getValue().hasNext() && counts.add(tenant, 1) < max) {
+                selected.add(next.getValue().next());
+                turns.add(tenant, next);
+            }
+        }
+        return selected;
     }
 
     /** Leaves space beyond the live nodes for operators, readers, and nodes that are offline or revoked. */

@@ -24,11 +24,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +57,7 @@ public final class IdentityCollector {
     /** The time that nodes get to return after an outage. Clients retry a renewal at least once a minute. */
     private static final long RETURN_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /** The limit per namespace and sweep, because all tenants share the thread (I4). */
+    /** The limit per tenant and sweep, because all tenants share the thread (I4). */
     private static final int MAX_DELETIONS = 200;
 
     private final EnrollmentState state;
@@ -154,6 +156,7 @@ public final class IdentityCollector {
             unavailableAt = ticker.read();
         }
         Map<String, Sighting> latest = new HashMap<>();
+        Map<String, List<EnrolledIdentity>> unused = new HashMap<>();
         for (List<EnrolledIdentity> identities : state.identities().ephemeralByNamespace()) {
             registryOf(identities.get(0)).ifPresent(nodes -> {
                 List<EnrolledIdentity> gone = findGone(nodes.state(), identities, latest);
@@ -161,10 +164,11 @@ public final class IdentityCollector {
                         .find(nodes.name().value())
                         .filter(namespace -> nodes.isOwner()
                                 && namespace.ref().equals(identities.get(0).namespace()))
-                        .ifPresent(namespace -> forgetUnused(namespace, gone));
+                        .ifPresent(namespace -> unused.put(namespace.name(), findUnused(namespace, gone)));
             });
         }
         sightings = latest;
+        forgetUnused(limits.limitPerTenant(unused, MAX_DELETIONS));
     }
 
     /** Returns the identities whose absence no outage could explain, and adds the new sightings to {@code latest}. */
@@ -197,19 +201,27 @@ public final class IdentityCollector {
         return gone;
     }
 
-    private void forgetUnused(ManagedNamespace namespace, List<EnrolledIdentity> gone) {
-        List<EnrolledIdentity> unused = gone.stream()
+    private List<EnrolledIdentity> findUnused(ManagedNamespace namespace, List<EnrolledIdentity> gone) {
+        return gone.stream()
                 .filter(identity -> isUnused(namespace, identity))
                 .limit(MAX_DELETIONS)
                 .toList();
-        try {
-            for (EnrolledIdentity identity : unused) {
-                forget(identity, "it was ephemeral, its node was gone, and its last certificate had expired");
+    }
+
+    private void forgetUnused(List<EnrolledIdentity> unused) {
+        Set<String> failed = new HashSet<>();
+        for (EnrolledIdentity identity : unused) {
+            String namespace = identity.namespace().name();
+            try {
+                if (!failed.contains(namespace)) {
+                    forget(identity, "it was ephemeral, its node was gone, and its last certificate had expired");
+                }
+            } catch (IOException e) {
+                failed.add(namespace);
+                log.atInfo()
+                        .addKeyValue("namespace", namespace)
+                        .log("An ephemeral identity is kept until the next sweep: {}", e.getMessage());
             }
-        } catch (IOException e) {
-            log.atInfo()
-                    .addKeyValue("namespace", namespace.name())
-                    .log("An ephemeral identity is kept until the next sweep: {}", e.getMessage());
         }
     }
 

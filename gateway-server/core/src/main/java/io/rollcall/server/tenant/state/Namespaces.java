@@ -57,14 +57,20 @@ public final class Namespaces {
             throws IOException {
         this.records = new StoredRecords<>(store, Kind.NAMESPACE, NamespaceRecord.class, listener);
         this.chunks = new StoredRecords<>(store, Kind.TRUST_CHUNK, Chunk.class);
-        this.teams = new Teams(store, records);
+        this.teams = new Teams(store, records, budget);
         this.budget = budget;
         this.clock = clock;
         // Chunks are charged separately, because they precede and outlast their record.
         chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
-        records.meter((record, count) -> budget.of(record.name())
-                .addRecords(
-                        (record.estimatedBytes() - CHUNK_BYTES * record.chunks().size()) * count));
+        records.meter((record, count) -> {
+            if (count > 0) {
+                budget.tenants().put(record.name(), record.team());
+            } else if (records.get(record.name()).isEmpty()) {
+                budget.tenants().putDeleted(record.name(), record.team());
+            }
+            long bytes = record.estimatedBytes() - CHUNK_BYTES * record.chunks().size();
+            budget.of(record.name()).addRecords(bytes * count);
+        });
     }
 
     public Teams teams() {

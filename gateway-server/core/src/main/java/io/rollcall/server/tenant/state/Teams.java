@@ -5,6 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.collect.Sets;
+import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.base.identity.Tenant;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -38,6 +40,7 @@ public final class Teams {
     private static final int MAX_ATTEMPTS = 100;
 
     private final RecordStore store;
+    private final GatewayBudget budget;
     private final StoredRecords<Team> records;
     private final StoredRecords<NamespaceRecord> namespaces;
     private final Map<String, Team> byId = new ConcurrentHashMap<>();
@@ -58,7 +61,8 @@ public final class Teams {
         void commit(@Nullable Team team, PrefixIndex index) throws IOException, ChangeRefusedException;
     }
 
-    Teams(RecordStore store, StoredRecords<NamespaceRecord> namespaces) throws IOException {
+    Teams(RecordStore store, StoredRecords<NamespaceRecord> namespaces, GatewayBudget budget) throws IOException {
+        this.budget = budget;
         this.store = store;
         this.namespaces = namespaces;
         this.records = new StoredRecords<>(store, Kind.TEAM, Team.class);
@@ -218,7 +222,7 @@ public final class Teams {
         }
     }
 
-    private static void requireRoom(@Nullable Team team, PrefixIndex index, String name) throws ChangeRefusedException {
+    private void requireRoom(@Nullable Team team, PrefixIndex index, String name) throws ChangeRefusedException {
         if (team != null
                 && index.names().size() >= team.maxNamespaces()
                 && !index.names().contains(name)) {
@@ -226,6 +230,11 @@ public final class Teams {
                     "team_full",
                     "the team " + team.name() + " has reached its maximum number of namespaces, which is "
                             + team.maxNamespaces() + "; delete one, or ask the gateway's administrator to raise it");
+        }
+        if (team != null && !budget.hasRoomForNamespace(Tenant.team(team.id()))) {
+            throw new ChangeRefusedException("the gateway is short of memory or connections, and the team "
+                    + team.name() + " has used its part of the reserve; stop nodes or delete a namespace, or ask the"
+                    + " gateway's administrator to raise its limits");
         }
     }
 

@@ -9,6 +9,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.access.cert.ValidPath;
+import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import io.rollcall.server.access.trust.TestTrustPolicies;
@@ -51,6 +52,7 @@ class ConnectionsTest {
     private static GatewayConfig config;
     private static DevNamespace alpha;
     private static DevNamespace beta;
+    private static DevNamespace gamma;
 
     private final TestClock clock = new TestClock(NOW);
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
@@ -58,14 +60,16 @@ class ConnectionsTest {
     private final TokenCache tokens = new TokenCache();
     private TrustPolicies policies;
     private ClientTrustManager trust;
+    private NamespaceQuotas quotas;
     private Connections connections;
 
     @BeforeAll
     static void issueCertificates() {
         DevCerts certs = DevCerts.in(directory, new TestClock(NOW));
-        certs.issue(NodeRange.of("alpha", 1, 3), NodeRange.of("beta", 1, 1));
+        certs.issue(NodeRange.of("alpha", 1, 3), NodeRange.of("beta", 1, 1), NodeRange.of("gamma", 1, 1));
         alpha = certs.namespace("alpha");
         beta = certs.namespace("beta");
+        gamma = certs.namespace("gamma");
         config = ConfigReader.read(certs.configuration(), Map.of());
     }
 
@@ -73,9 +77,10 @@ class ConnectionsTest {
     void setUp() {
         policies = TestTrustPolicies.of(config, clock);
         trust = new ClientTrustManager(policies, clock);
+        quotas = TestQuotas.withConnections(policies.served(), MAX_CONNECTIONS);
         connections = new Connections(
                 policies,
-                TestQuotas.withConnections(policies.served(), MAX_CONNECTIONS),
+                quotas,
                 trust,
                 tokens,
                 listener,
@@ -296,5 +301,26 @@ class ConnectionsTest {
         sweep();
         sweep();
         assertThat(disconnected).contains(betaConnection);
+    }
+
+    @Test
+    void i4_aTeamsNamespaces_shareOneTurnOfTheSweep() throws Exception {
+        quotas.budget().tenants().put("alpha", "team");
+        quotas.budget().tenants().put("gamma", "team");
+        for (DevNamespace namespace : List.of(alpha, beta, gamma)) {
+            for (int i = 0; i < 6; i++) {
+                open(namespace.node(1).credential().certificate());
+            }
+        }
+        sweep(); // The first sweep skips the connections that exceed the quota.
+        List.copyOf(policies.served()).forEach(name -> TestTrustPolicies.remove(policies, name));
+        Queue<Runnable> scheduled = new ArrayDeque<>();
+
+        new ConnectionSweeper(connections, scheduled::add, () -> disconnected.size() * 1_000_000_000L).sweep();
+        runTasks(scheduled, 8);
+
+        assertThat(Set.copyOf(disconnected))
+                .extracting(connection -> connection.caller().namespace().value())
+                .containsExactlyInAnyOrder("alpha", "alpha", "gamma", "gamma", "beta", "beta", "beta", "beta");
     }
 }

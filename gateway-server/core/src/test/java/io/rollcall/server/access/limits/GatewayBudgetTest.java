@@ -10,6 +10,7 @@ import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.base.identity.Tenant;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -19,6 +20,7 @@ import io.rollcall.server.registry.NodeStatus;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GatewayBudgetTest {
     /** What the serial collector can use of two thirds of 1 GiB. */
@@ -207,5 +210,80 @@ class GatewayBudgetTest {
         quiet.addRecords(HEAP);
         assertThat(afterSeconds.apply(1)).singleElement().asString().contains("quiet held");
         IntStream.range(0, 5).forEach(node -> connect(quiet));
+    }
+
+    private List<NamespaceBudget> serveTeam(String team, int namespaces) {
+        List<NamespaceBudget> served = new ArrayList<>();
+        for (int number = 0; number < namespaces; number++) {
+            served.add(serve(team + "-" + number, 0));
+            budget.tenants().put(team + "-" + number, team); // An adoption follows the first use of the budget.
+        }
+        return served;
+    }
+
+    private void start(String name, int nodes, Runnable beforeEach) {
+        for (int running = 1; running <= nodes; running++) {
+            beforeEach.run();
+            connect(budget.of(name));
+            Runnable release = budget.of(name).reserveRegistration(DETAILS, Optional.empty());
+            budget.committed(new NamespaceName(name), stateWith(running), List.of());
+            release.run();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, web, 120", "200, web, 20", "20, ci, 5", "1, ci, 120"})
+    void i4_aCluster_starts_besideTheGreedyNamespacesOfATeam(int namespaces, String team, int nodes) {
+        List<NamespaceBudget> greedy = serveTeam("ci", namespaces);
+        budget.tenants().put("db", team);
+        serve("db", 0);
+
+        start("db", nodes, () -> greedy.forEach(GatewayBudgetTest::borrowAll));
+
+        assertThat(greedy).noneMatch(namespace -> namespace.tryOpen(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"calls", "records", "commits", "namespaces"})
+    void i4_aTeam_getsOneSixteenthOfTheReserve(String use) {
+        List<NamespaceBudget> team = serveTeam("ci", 20);
+        borrowAll(serve("large", 0));
+        long before = budget.memory().claimed();
+        int bytes = 256 << 10;
+
+        for (int step = 0; step < 500; step++) {
+            NamespaceBudget namespace = team.get(step % 20);
+            if (use.equals("records")) {
+                namespace.tryAddRecords(bytes);
+            } else if (use.equals("namespaces")) {
+                if (budget.hasRoomForNamespace(Tenant.team("ci"))) {
+                    budget.tenants().put("ci-new" + step, "ci");
+                    serve("ci-new" + step, 0);
+                }
+            } else if (namespace.tryOpen(bytes) && use.equals("commits")) {
+                namespace.addIdentities((int) (bytes / NamespaceBudget.RECORD_BYTES));
+                namespace.release(bytes);
+            }
+        }
+
+        assertThat(budget.memory().claimed() - before).isBetween(7L << 20, 10L << 20);
+        assertThat(budget.hasRoomForNamespace(Tenant.team("web"))).isTrue();
+    }
+
+    @Test
+    void aTeam_regainsItsPartOfTheReserve_afterARelease_orWhenTheShortageEnds() {
+        List<NamespaceBudget> team = serveTeam("ci", 3);
+        NamespaceBudget large = serve("large", 0);
+        long borrowed = borrowAll(large);
+        long part = borrowAll(team.get(0));
+        assertThat(team.get(1).tryOpen(part)).isFalse();
+
+        team.get(0).release(part);
+        assertThat(team.get(1).tryOpen(part)).isTrue();
+
+        large.release(borrowed);
+        borrowAll(large);
+        borrowAll(budget.of("small"));
+        assertThat(team.get(2).tryOpen(part)).isTrue();
     }
 }

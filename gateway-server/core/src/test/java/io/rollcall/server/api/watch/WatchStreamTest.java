@@ -15,6 +15,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
@@ -53,7 +54,7 @@ class WatchStreamTest {
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final Feed feed = new Feed(100, Long.MAX_VALUE, namespace -> 1, Duration.ofSeconds(15), pool, ticker);
+    private final Feed feed = new Feed(100, Long.MAX_VALUE, namespace -> 1, new Tenants(), Duration.ofSeconds(15), pool, ticker);
     private final ManualCall<EncodedReply, WatchNodesResponse> client = new ManualCall<>(WatchStreamTest::parse);
     private Registry registry;
     private WatchService service;

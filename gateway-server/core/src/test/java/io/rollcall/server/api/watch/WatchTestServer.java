@@ -23,6 +23,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.LostBranchDetector;
@@ -85,7 +86,7 @@ final class WatchTestServer implements AutoCloseable {
     }
 
     WatchTestServer(int historySize) throws IOException {
-        feed = new Feed(historySize, Long.MAX_VALUE, namespace -> 100, Duration.ofSeconds(15), pool, System::nanoTime);
+        feed = new Feed(historySize, Long.MAX_VALUE, namespace -> 100, new Tenants(), Duration.ofSeconds(15), pool, System::nanoTime);
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
                 new DiscardingAuditSink(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.testing.FakeFreshness;
@@ -31,7 +32,7 @@ class FeedTest {
 
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
-    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
+    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
     private final FeedNamespaceFixture alpha = new FeedNamespaceFixture(feed);
 
     private Subscription watch(ResumePoint from, RecordingSink sink) {
@@ -84,7 +85,7 @@ class FeedTest {
     @Test
     void w1_afterARestart_aWatcherCanResumeFromRetainedChanges() {
         alpha.change(8);
-        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
+        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
         alpha.restoreInto(restarted, 5);
         for (long seen = 0; seen <= 8; seen++) {
             RecordingSink sink = new RecordingSink();
@@ -236,7 +237,7 @@ class FeedTest {
      */
     @Test
     void w1_theHistory_isBoundedBySize_andDropsTheOldestFirst() {
-        Feed small = new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
+        Feed small = new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(small);
         beta.change(10);
         for (long seen = 0; seen <= 10; seen++) {
@@ -256,7 +257,7 @@ class FeedTest {
 
     @Test
     void i4_anIdleHistory_shrinksWhenNamespacesAreAdded() {
-        Feed shared = new Feed(namespace -> MAX_WATCHERS, pool, ticker);
+        Feed shared = new Feed(namespace -> MAX_WATCHERS, new Tenants(), pool, ticker);
         new FeedNamespaceFixture(shared).change(1_000);
         History history = shared.of(FeedNamespaceFixture.NAME);
         assertThat(history.retainsChangesAfter(0)).isTrue();
@@ -275,7 +276,7 @@ class FeedTest {
      */
     @Test
     void w1_aChangeLargerThanTheHistory_causesAResync() {
-        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, IDLE, pool, ticker);
+        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(tiny);
         RecordingSink sink = new RecordingSink();
         tiny.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), sink).wake();
@@ -383,7 +384,7 @@ class FeedTest {
     /** Uses so many watchers that the work of sending to them is split across several thread pool tasks. */
     @Test
     void w1_manyWatchers_allReceiveAChange() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 100);
         beta.change(1);
@@ -393,7 +394,7 @@ class FeedTest {
 
     @Test
     void aStreamThatFailsToClose_doesNotAffectOtherWatchers() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, IDLE, pool, ticker);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 20);
         RecordingSink broken = sinks.get(0);
@@ -548,5 +549,24 @@ class FeedTest {
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(Refusal.SHUTTING_DOWN));
+    }
+
+    @Test
+    void i4_aTeamsNamespaces_shrinkOnlyItsOwnHistories_includingAnAdoptedOne() {
+        Tenants tenants = new Tenants();
+        Feed shared = new Feed(namespace -> MAX_WATCHERS, tenants, pool, ticker);
+        new FeedNamespaceFixture(shared).change(1_000);
+        History history = shared.of(FeedNamespaceFixture.NAME);
+        for (int number = 1; number < 1_000; number++) {
+            tenants.put("ci-" + number, "ci");
+            shared.begin(new NamespaceName("ci-" + number), NamespaceState.empty(Instant.EPOCH), List.of());
+        }
+        assertThat(history.retainsChangesAfter(0)).isTrue();
+
+        tenants.put(FeedNamespaceFixture.NAME.value(), "ci");
+        shared.updateShares();
+
+        assertThat(history.retainsChangesAfter(800)).isFalse();
+        assertThat(history.retainsChangesAfter(950)).isTrue();
     }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which records retention deletes, and that the log verifies afterward. */
@@ -182,5 +183,30 @@ class AuditRetentionTest {
         });
         assertThat(texts).as("the scan has seen the deletion").hasSizeLessThan(4_000);
         assertThat(TestLog.verify(texts, null)).isEqualTo("ok");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3", "true, 50"})
+    void i4_aTeamWithManyNamespaces_losesOnlyTheRecordsOfItsBusyOnes(boolean areDeleted, int ofDatabase)
+            throws Exception {
+        ChainHead head = log.checkpoint();
+        log.tenants.put("ci-db", "ci");
+        flood("ci-db", ofDatabase);
+        flood("beta", 150);
+        for (int number = 0; number < 20; number++) {
+            flood("ci-" + number, 80);
+            log.tenants.put("ci-" + number, "ci");
+            if (areDeleted) {
+                log.tenants.putDeleted("ci-" + number, "ci");
+            }
+        }
+
+        enforceAfter(Duration.ofSeconds(10));
+
+        assertThat(log.with("chain", "beta")).hasSize(150);
+        assertThat(log.with("chain", "ci-db")).hasSize(ofDatabase);
+        assertThat(log.audit.reader().diskBytes()).isLessThan(MAX_BYTES * 12 / 10);
+        assertThat(log.raisedAlarms()).hasSize(areDeleted ? 0 : 20);
+        assertThat(log.verify(head)).isEqualTo("ok");
     }
 }

@@ -7,6 +7,7 @@ import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
@@ -35,6 +36,7 @@ public final class TestLog implements AutoCloseable {
 
     public final Audit audit;
     final Alarms alarms;
+    final Tenants tenants = new Tenants();
     private final Path dataDir;
     private final Path database;
     private final Clock clock;
@@ -45,7 +47,7 @@ public final class TestLog implements AutoCloseable {
         this.database = dataDir.resolve(store == null ? AuditDatabase.FILE : SqliteStore.FILE);
         this.clock = clock;
         this.alarms = new Alarms(clock, namespace -> {});
-        this.audit = new Audit(dataDir, store, settings, clock, ticker, alarms);
+        this.audit = new Audit(dataDir, store, settings, tenants, clock, ticker, alarms);
     }
 
     /** Opens the log in {@code audit.db}, without recording a startup. */

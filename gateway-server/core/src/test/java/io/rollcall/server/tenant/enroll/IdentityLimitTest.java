@@ -11,6 +11,7 @@ import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.state.Administrator;
@@ -67,7 +68,7 @@ class IdentityLimitTest {
     private final JoinTokens tokens = new JoinTokens(store, budget, name -> {}, new SecureRandom(), clock);
     private final Identities identities = new Identities(store, tokens, budget, name -> {}, name -> {}, clock);
     private final Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));
-    private final EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, () -> 0);
+    private final EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, new Tenants(), () -> 0);
     private final EnrollmentState state = new EnrollmentState(
             null, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
     private final IdentityCollector collector = new IdentityCollector(state, limits, null, clock, () -> 0);

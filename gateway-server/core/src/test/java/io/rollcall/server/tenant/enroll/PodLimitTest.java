@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.enroll;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.time.Instant;
@@ -14,6 +15,7 @@ class PodLimitTest {
                 namespace -> {
                     throw new AssertionError("the attempts must not count against the namespace's quotas");
                 },
+                new Tenants(),
                 () -> 0);
         Ref namespace = new Ref("alpha", "id");
         Pod deleted = new Pod("web-0", "a", Instant.EPOCH);

@@ -1,17 +1,21 @@
 package io.rollcall.server.access.https.limits;
 
 import io.rollcall.server.access.https.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.Requester.Payer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
- * Runs each caller's tasks on that caller's share of a thread pool. Further tasks wait without a thread, and callers
- * take turns as threads become free. The user of this class must bound the number of waiting tasks. Thread-safe.
+ * Runs each caller's tasks on that caller's share of a thread pool. Further tasks wait without a thread, and as threads
+ * become free, tenants take turns, then their namespaces, and then their callers. The user of this class must bound the
+ * number of waiting tasks. Thread-safe.
  */
 public final class FairExecutor {
     private final FairPool threads;
@@ -54,9 +58,12 @@ public final class FairExecutor {
     /** Removes and returns the next task of the first caller who may use another thread. */
     private synchronized Optional<Runnable> nextTask() {
         for (Requester caller : waiting.keySet()) {
+            Payer payer = threads.payerOf(caller);
             Optional<Permit> thread = threads.tryAcquire(caller);
             if (thread.isPresent()) {
                 Runnable task = takeTurn(caller);
+                moveToEnd(payer::equals);
+                moveToEnd(other -> other.tenant().equals(payer.tenant()));
                 return Optional.of(() -> run(task, thread.get()));
             }
         }
@@ -70,6 +77,15 @@ public final class FairExecutor {
             waiting.put(caller, tasks);
         }
         return task;
+    }
+
+    /** Moves the callers who have only such a payer behind all others, and keeps their order. */
+    private void moveToEnd(Predicate<Payer> hadTurn) {
+        for (Requester caller : List.copyOf(waiting.keySet())) {
+            if (caller.payers().size() == 1 && hadTurn.test(caller.payers().iterator().next())) {
+                waiting.put(caller, Objects.requireNonNull(waiting.remove(caller)));
+            }
+        }
     }
 
     private void run(Runnable task, Permit thread) {

@@ -1,6 +1,8 @@
 package io.rollcall.server.access.https.limits;
 
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.access.https.limits.Requester.Payer;
+import io.rollcall.server.base.identity.Tenant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,12 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <ol>
  *   <li>The user holds less than the limit per user.
- *   <li>The namespace holds less than the limit per namespace, so more accounts do not give a tenant more capacity.
- *   <li>The namespace holds less than the amount that is still free. As the pool fills, the largest consumers are
- *       therefore refused first, and the rest of the pool remains available to namespaces that hold little.
+ *   <li>The tenant holds less than the limit per tenant, so more accounts or namespaces give it no more capacity.
+ *   <li>The tenant holds less than the amount that is still free. As the pool fills, the largest consumers are
+ *       therefore refused first, and the rest of the pool remains available to tenants that hold little.
+ *   <li>In a team, the {@link Payer} holds less than three quarters of what the team's other payers have left to it.
  * </ol>
  *
- * <p>A user with several namespaces is charged to the namespace that holds the least, so one busy namespace does not
+ * <p>A user of several tenants is charged to one that has capacity and holds the least, so one busy tenant does not
  * lock that user out of the others. {@linkplain Requester#isReserved Reserved} callers do not count toward the total.
  *
  * <p>The conditions ignore the requested amount, so the last acquisition can exceed a limit. Otherwise, a response that
@@ -27,10 +30,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class FairPool {
     private final String resource;
     private final long maxPerUser;
-    private final long maxPerNamespace;
+    private final long maxPerTenant;
     private final long maxTotal;
     private final Map<String, Long> byUser = new HashMap<>();
-    private final Map<String, Long> byNamespace = new HashMap<>();
+    private final Map<Payer, Long> byPayer = new HashMap<>();
+    private final Map<Tenant, Long> byTenant = new HashMap<>();
     private long total;
 
     /** An acquired amount of the resource. */
@@ -44,10 +48,10 @@ public final class FairPool {
     }
 
     /** @param resource a plural noun that names the resource in error messages, such as "open requests" */
-    public FairPool(String resource, long maxPerUser, long maxPerNamespace, long maxTotal) {
+    public FairPool(String resource, long maxPerUser, long maxPerTenant, long maxTotal) {
         this.resource = resource;
         this.maxPerUser = maxPerUser;
-        this.maxPerNamespace = maxPerNamespace;
+        this.maxPerTenant = maxPerTenant;
         this.maxTotal = maxTotal;
     }
 
@@ -73,12 +77,12 @@ public final class FairPool {
 
     /** Acquires an amount regardless of the limits. Used for memory that is already allocated. */
     public synchronized Permit charge(Requester caller, long amount) {
-        String namespace = leastUsedNamespace(caller);
-        add(caller, namespace, amount);
+        Payer payer = payerOf(caller);
+        add(caller, payer, amount);
         AtomicBoolean isHeld = new AtomicBoolean(true);
         return () -> {
             if (isHeld.getAndSet(false)) {
-                add(caller, namespace, -amount);
+                add(caller, payer, -amount);
             }
         };
     }
@@ -87,31 +91,46 @@ public final class FairPool {
         if (byUser.getOrDefault(caller.user(), 0L) >= maxPerUser) {
             return Optional.of(Limit.USER);
         }
-        long held = heldBy(leastUsedNamespace(caller));
-        if (held >= maxPerNamespace) {
-            return Optional.of(Limit.NAMESPACE);
+        return reachedLimit(caller, payerOf(caller));
+    }
+
+    private Optional<Limit> reachedLimit(Requester caller, Payer payer) {
+        boolean isTeam = payer.tenant().isTeam();
+        long held = heldByTenant(payer);
+        if (held >= maxPerTenant) {
+            return Optional.of(isTeam ? Limit.TEAM : Limit.NAMESPACE);
         }
         long free = caller.isReserved() ? maxTotal : maxTotal - total;
-        return held >= free ? Optional.of(Limit.TOTAL) : Optional.empty();
+        if (held >= free) {
+            return Optional.of(Limit.TOTAL);
+        }
+        // Each unit that the tenant acquires also reduces the free amount, so it can get only half of the difference.
+        long room = Math.min(maxPerTenant - held, (free - held + 1) / 2);
+        return isTeam && byPayer.getOrDefault(payer, 0L) >= 3 * room ? Optional.of(Limit.TEAM) : Optional.empty();
     }
 
-    private String leastUsedNamespace(Requester caller) {
-        return Collections.min(caller.namespaces(), Comparator.comparingLong(this::heldBy));
+    /** Returns the payer of the caller's next acquisition. */
+    synchronized Payer payerOf(Requester caller) {
+        return Collections.min(
+                caller.payers(),
+                Comparator.comparing((Payer payer) -> reachedLimit(caller, payer).isPresent())
+                        .thenComparingLong(this::heldByTenant));
     }
 
-    private long heldBy(String namespace) {
-        return byNamespace.getOrDefault(namespace, 0L);
+    private long heldByTenant(Payer payer) {
+        return byTenant.getOrDefault(payer.tenant(), 0L);
     }
 
-    private synchronized void add(Requester caller, String namespace, long amount) {
+    private synchronized void add(Requester caller, Payer payer, long amount) {
         add(byUser, caller.user(), amount);
-        add(byNamespace, namespace, amount);
+        add(byPayer, payer, amount);
+        add(byTenant, payer.tenant(), amount);
         if (!caller.isReserved()) {
             total += amount;
         }
     }
 
-    private static void add(Map<String, Long> amounts, String key, long amount) {
+    private static <K> void add(Map<K, Long> amounts, K key, long amount) {
         amounts.merge(key, amount, Long::sum);
         amounts.remove(key, 0L);
     }
@@ -119,6 +138,7 @@ public final class FairPool {
     private enum Limit {
         USER(HttpStatus.TOO_MANY_REQUESTS, "for this user"),
         NAMESPACE(HttpStatus.TOO_MANY_REQUESTS, "for this namespace"),
+        TEAM(HttpStatus.TOO_MANY_REQUESTS, "for this team"),
         TOTAL(HttpStatus.SERVICE_UNAVAILABLE, "on this gateway");
 
         private final HttpStatus status;

@@ -4,7 +4,7 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 
 /**
- * Thrown when a caller may not use more of a {@link FairPool}. The status is 429 if the user or the namespace has
+ * Thrown when a caller may not use more of a {@link FairPool}. The status is 429 if the user or the tenant has
  * reached its own limit, and 503 if the pool as a whole is too full.
  */
 public class LimitExceededException extends HttpResponseException {

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.access.https.limits.FairPool.Permit;
+import io.rollcall.server.base.identity.Tenants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a resource is divided among users and namespaces. */
 class FairPoolTest {
@@ -44,7 +49,7 @@ class FairPoolTest {
     void i4_userOfSeveralNamespaces_isChargedToTheLeastUsed() {
         exhaust(ANN);
         exhaust(Requester.in("alpha", "abe"));
-        assertThat(exhaust(new Requester("both", Set.of("alpha", "beta"), false)))
+        assertThat(exhaust(Requester.of("both", Set.of("alpha", "beta"), Set.of(), new Tenants())))
                 .isEqualTo(3);
         assertThat(exhaust(Requester.in("beta", "bob"))).isEqualTo(1);
     }
@@ -71,6 +76,45 @@ class FairPoolTest {
             started.remove().run();
         }
         assertThat(order).containsExactly("ann", "ann", "bob", "ann", "ann");
+    }
+
+    private static Requester inTeam(String user, String... namespaces) {
+        Tenants tenants = new Tenants();
+        Stream.of(namespaces).forEach(namespace -> tenants.put(namespace, "ml"));
+        return Requester.of(user, List.of(namespaces), namespaces.length == 0 ? List.of("ml") : List.of(), tenants);
+    }
+
+    @Test
+    void i4_aTeamWithManyNamespaces_getsTheLimitOfOneTenant() {
+        assertThat(IntStream.range(0, 20)
+                        .map(number -> exhaust(inTeam("user" + number, "ml-" + number)))
+                        .sum())
+                .isEqualTo(4);
+        assertRefused(inTeam("lead"), 429, "Too many things for this team. Try again later.");
+        assertThat(exhaust(ANN)).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ml-ci", "ml-ci ml-db"})
+    void i4_manyUsersOfATeam_leaveRoomForThoseOfAnotherNamespace(String roles) {
+        String[] namespaces = roles.isEmpty() ? new String[0] : roles.split(" ");
+        IntStream.range(0, 20).forEach(number -> exhaust(inTeam("job" + number, namespaces)));
+
+        assertThat(exhaust(inTeam("dba", "ml-db"))).isEqualTo(1);
+    }
+
+    @Test
+    void i4_tenantsTakeTurns_andThenTheirNamespaces() {
+        Deque<Runnable> started = new ArrayDeque<>();
+        FairExecutor executor = new FairExecutor(new FairPool("threads", 1, 1, 1), started::add);
+        List<String> order = new ArrayList<>();
+        Stream.of(ANN, inTeam("a1", "ml-a"), inTeam("a2", "ml-a"), inTeam("b", "ml-b"), ANN, ANN)
+                .forEach(caller -> executor.execute(caller, () -> order.add(caller.user())));
+        while (!started.isEmpty()) {
+            started.remove().run();
+        }
+
+        assertThat(order).containsExactly("ann", "a1", "ann", "b", "ann", "a2");
     }
 
     /** Acquires as many units as the caller may, and returns their number. */

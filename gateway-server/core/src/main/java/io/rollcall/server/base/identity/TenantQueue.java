@@ -1,0 +1,45 @@
+package io.rollcall.server.base.identity;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A queue in which tenants take turns (I4). Each tenant's items keep their order, so if a namespace has at most one
+ * item in the queue, a team's namespaces take turns too. Not thread-safe.
+ */
+public final class TenantQueue<T> {
+    /** The tenant whose turn is next comes first. No queue is empty. */
+    private final Map<Tenant, Deque<T>> queues = new LinkedHashMap<>();
+
+    public void add(Tenant tenant, T item) {
+        queues.computeIfAbsent(tenant, key -> new ArrayDeque<>()).add(item);
+    }
+
+    public boolean isEmpty() {
+        return queues.isEmpty();
+    }
+
+    /** Returns the number of tenants that are waiting. */
+    public int tenants() {
+        return queues.size();
+    }
+
+    /** Removes and returns between one and {@code max} items of the next tenant. The queue must not be empty. */
+    public List<T> takeTurn(int max) {
+        Tenant tenant = queues.keySet().iterator().next();
+        Deque<T> queue = Objects.requireNonNull(queues.remove(tenant));
+        List<T> taken = new ArrayList<>();
+        while (taken.size() < max && !queue.isEmpty()) {
+            taken.add(queue.remove());
+        }
+        if (!queue.isEmpty()) {
+            queues.put(tenant, queue);
+        }
+        return taken;
+    }
+}

@@ -1,0 +1,47 @@
+package io.rollcall.server.base.identity;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps each namespace to its {@link Tenant}. A team can adopt a namespace at any time, so callers must not cache the
+ * result. This class only divides resources, and grants no access. Thread-safe; a lookup takes no lock.
+ */
+public final class Tenants {
+    /** Includes deleted namespaces, because their connections and audit records outlast them. */
+    private final Map<String, Membership> teams = new ConcurrentHashMap<>();
+
+    private record Membership(Tenant team, boolean isDeleted) {}
+
+    public Tenant of(NamespaceName namespace) {
+        return of(namespace.value());
+    }
+
+    public Tenant of(String namespace) {
+        Membership membership = teams.get(namespace);
+        return membership == null ? Tenant.single(namespace) : membership.team();
+    }
+
+    /** Returns whether the name last belonged to a team's namespace that no longer exists. */
+    public boolean isDeletedFromTeam(String namespace) {
+        Membership membership = teams.get(namespace);
+        return membership != null && membership.isDeleted();
+    }
+
+    /** Records an existing namespace with its team's ID, or with null if it has no team. */
+    public void put(String namespace, @Nullable String teamId) {
+        if (teamId == null) {
+            teams.remove(namespace);
+        } else {
+            teams.put(namespace, new Membership(Tenant.team(teamId), false));
+        }
+    }
+
+    /** Like {@link #put}, for a namespace that has been deleted. */
+    public void putDeleted(String namespace, @Nullable String teamId) {
+        if (teamId != null) {
+            teams.put(namespace, new Membership(Tenant.team(teamId), true));
+        }
+    }
+}
