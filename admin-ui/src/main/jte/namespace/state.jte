@@ -29,6 +29,7 @@
     @if(summary.run().isPresent())<p data-testid="run">Run <code>${summary.run().get()}</code></p>@endif
     <p class="small" data-testid="epoch">Epoch ${Formats.number(summary.epoch())}, ${model.bootstrapLabel()}. Bootstrap policy: <span class="nowrap">${summary.bootstrapPolicy()}</span></p>
 </section>
+@if(model.idleStatus().isPresent())<p class="card" data-testid="throwaway">${model.idleStatus().get()}</p>@endif
 @if(!summary.issues().isEmpty())
 <section class="card attention" aria-labelledby="h-attention" data-testid="attention">
     <h2 class="sr" id="h-attention">Needs attention</h2>

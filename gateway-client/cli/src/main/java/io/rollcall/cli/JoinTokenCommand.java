@@ -94,14 +94,7 @@ final class JoinTokenCommand {
             body.values().removeIf(Objects::isNull);
             JsonNode token = api.send("POST", path("join-tokens"), body);
             output.print(Json.fields(token), text(token, "token"));
-            int maxUses = token.path("max_uses").asInt();
-            String subject = token.hasNonNull("identity")
-                    ? text(token, "identity")
-                    : (maxUses == 1 ? "one node" : "up to " + maxUses + " nodes") + " (ids " + nodeIds(token) + ")";
-            output.note("Join token " + text(token, "id") + " enrolls " + subject + " in " + namespace
-                    + ", and expires at " + time(token, "expires_at") + ".");
-            output.note(
-                    "Keep it secret. It is not shown again. To use it, run: rollcall enroll JOIN-TOKEN --credentials DIR");
+            explain(output, namespace, token);
         }
 
         private @Nullable String identity() {
@@ -168,6 +161,18 @@ final class JoinTokenCommand {
             api.send("POST", path, Map.of("reason", reason));
             output.print(Map.of("id", id, "revoked", true), "join token " + id + " revoked");
         }
+    }
+
+    /** Describes a new token on standard error. */
+    static void explain(Output output, String namespace, JsonNode token) {
+        int maxUses = token.path("max_uses").asInt();
+        String subject = token.hasNonNull("identity")
+                ? AdminCommand.text(token, "identity")
+                : (maxUses == 1 ? "one node" : "up to " + maxUses + " nodes") + " (ids " + nodeIds(token) + ")";
+        output.note("Join token " + AdminCommand.text(token, "id") + " enrolls " + subject + " in " + namespace
+                + ", and expires at " + AdminCommand.time(token, "expires_at") + ".");
+        output.note(
+                "Keep it secret. It is not shown again. To use it, run: rollcall enroll JOIN-TOKEN --credentials DIR");
     }
 
     private static String subject(JsonNode token) {

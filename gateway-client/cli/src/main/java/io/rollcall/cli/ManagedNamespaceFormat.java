@@ -42,6 +42,10 @@ final class ManagedNamespaceFormat {
                 Duration.ofSeconds(namespace.path("credential_lifetime").asLong());
 
         rows.add(List.of("created", time(namespace, "created_at") + " by " + text(namespace, "created_by")));
+        if (namespace.hasNonNull("delete_when_idle")) {
+            Duration idleTime = Duration.ofSeconds(namespace.path("delete_when_idle").asLong());
+            rows.add(List.of("delete when idle", Durations.format(idleTime)));
+        }
         rows.add(List.of("credential lifetime", Durations.format(lifetime)));
         rows.add(List.of("discovery credentials", text(namespace, "discovery_credentials")));
 

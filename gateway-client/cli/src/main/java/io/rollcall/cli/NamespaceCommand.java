@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.rollcall.text.Consequences;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,26 +37,71 @@ final class NamespaceCommand {
             footer = {
                 "  rollcall namespace create alpha",
                 "  rollcall namespace create cache --bootstrap-policy when-empty",
+                "  rollcall namespace create trial-7 --delete-when-idle 1h --join-token --uses 5 --ephemeral",
                 "  rollcall namespace create alpha --kubernetes namespace=db,service-account=raft,stateful-set=raft,node-ids=1-5"
             })
     static final class Create extends NamespacedCommand {
         @Mixin
         private NamespaceOptions options = new NamespaceOptions();
 
+        @Option(
+                names = "--delete-when-idle",
+                paramLabel = "DURATION",
+                converter = SecondsConverter.class,
+                description = "Deletes the namespace after this time without a lease, enrollment or renewal, 10s to"
+                        + " 30d. This cannot be added, changed or removed later.")
+        private @Nullable Long idleTime;
+
+        @Option(
+                names = "--join-token",
+                description = "Also creates a join token that can be used for 1h, and prints only the token to standard"
+                        + " output.")
+        private boolean printsToken;
+
+        @Option(
+                names = "--uses",
+                paramLabel = "N",
+                description = "Number of nodes that the join token can enroll, 1 to 10000. Default: 1.")
+        private @Nullable Integer uses;
+
+        @Option(
+                names = "--ephemeral",
+                description = "Makes the join token enroll ephemeral nodes. Not for members with disks.")
+        private boolean ephemeral;
+
         @Override
         void run(AdminClient api) {
+            if (!printsToken && (uses != null || ephemeral)) {
+                throw new IllegalArgumentException("--uses and --ephemeral require --join-token");
+            }
             Map<String, @Nullable Object> body = options.fields();
             body.put("name", namespace);
+            if (idleTime != null) {
+                body.put("delete_when_idle", idleTime);
+            }
             JsonNode created = api.send("POST", "/namespaces", body);
-            output.print(
-                    Json.fields(created),
-                    "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged"));
+            String result = "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged");
+            if (printsToken) {
+                output.note(result);
+                printToken(api, created);
+                return;
+            }
+            output.print(Json.fields(created), result);
             output.note(
                     created.hasNonNull("kubernetes_join_token")
                             ? "Pods enroll with this join token, which contains no secret: "
                                     + text(created, "kubernetes_join_token")
                             : "To enroll a node, create a join token: rollcall join-token create " + namespace
                                     + adminOption());
+        }
+
+        private void printToken(AdminClient api, JsonNode created) {
+            JsonNode token = api.send(
+                    "POST", path("join-tokens"), Map.of("max_uses", uses == null ? 1 : uses, "ephemeral", ephemeral));
+            Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.fields(created));
+            fields.put("join_token", Json.fields(token));
+            output.print(fields, text(token, "token"));
+            JoinTokenCommand.explain(output, namespace, token);
         }
     }
 

@@ -20,6 +20,7 @@ import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.text.Durations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +33,14 @@ public final class EnrollmentOperations {
     private EnrollmentOperations() {}
 
     public static Operation<Done> createNamespace(
-            Viewer viewer, String name, IssuanceRules settings, NamespaceSettings requested) {
+            Viewer viewer, String name, IssuanceRules settings, NamespaceSettings requested, @Nullable Duration idleTime) {
+        String lifetime = idleTime == null ? "" : ", deleted when idle for " + Durations.format(idleTime);
         NamespaceSettings own = viewer.facade().enrollment().withInitialTimeouts(requested);
         return Operation.withoutResult(
-                new UserAction("create-namespace", name + ": " + describe(settings, own.values())),
+                new UserAction("create-namespace", name + ": " + describe(settings, own.values()) + lifetime),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings, own));
+                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings, own, idleTime));
     }
 
     /** @param previous the namespace as the user saw it */

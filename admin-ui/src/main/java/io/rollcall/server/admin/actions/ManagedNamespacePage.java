@@ -42,7 +42,7 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
                     name,
                     "",
                     settings -> EnrollmentOperations.createNamespace(
-                            Viewer.of(ctx), name, settings, NamespaceSettingsPage.submitted(ctx, Map.of())),
+                            Viewer.of(ctx), name, settings, NamespaceSettingsPage.submitted(ctx, Map.of()), null),
                     "/connect" + new QueryString().with("namespace", name));
         });
         routes.get(CONFIGURE, ctx -> {

@@ -20,10 +20,12 @@ import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.tenant.state.Throwaway;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Serves the routes that create managed namespaces, rotate their CAs, and configure any namespace. */
@@ -32,6 +34,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
     private static final String LIFETIME = "credential_lifetime";
     private static final String DISCOVERY = "discovery_credentials";
     private static final String KUBERNETES = "kubernetes";
+    private static final String IDLE_TIME = "delete_when_idle";
     private static final List<String> ISSUING = List.of(LIFETIME, DISCOVERY, KUBERNETES);
 
     public void register(RoutesConfig routes) {
@@ -50,12 +53,16 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         JsonBody body = body(ctx, "name");
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
 
+        Optional<Duration> idleTime =
+                body.seconds(IDLE_TIME).map(time -> body.validated(IDLE_TIME, () -> Throwaway.requireValid(time)));
         Operation<?> creation = EnrollmentOperations.createNamespace(
-                Viewer.of(ctx), name, settings(body, IssuanceRules.DEFAULT), own(body));
+                Viewer.of(ctx), name, settings(body, IssuanceRules.DEFAULT), own(body), idleTime.orElse(null));
         actions.requireRole(ctx, creation);
         EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
         // Only the given settings are compared, because the same script may go on to configure others.
-        boolean isNew = !facade.hasSettings(name, own(body), current -> settings(body, current));
+        // The idle time is always compared, so that nobody mistakes a throwaway namespace for a permanent one.
+        boolean isNew = !facade.hasSettings(name, own(body), current -> settings(body, current))
+                || !facade.namespace(name).flatMap(ManagedNamespace::idleTime).equals(idleTime);
         if (isNew) {
             actions.perform(ctx, creation, "");
             ctx.status(HttpStatus.CREATED);
@@ -67,6 +74,9 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
     private void configure(Context ctx) throws ChangeRefusedException {
         JsonBody body = body(ctx, JsonBody.REASON);
         NamespaceRecord previous = Viewer.of(ctx).record(ctx.pathParam("name"));
+        if (body.has(IDLE_TIME)) {
+            throw body.invalid(IDLE_TIME, "can be set only when a managed namespace is created");
+        }
         IssuanceRules issuing = ISSUING.stream().anyMatch(body::has)
                 ? settings(body, requested(ctx).settings())
                 : null;
@@ -88,7 +98,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         Stream<String> own = Setting.ofNamespaces().stream().map(Setting::field);
         return JsonBody.of(
                 ctx,
-                Streams.concat(Stream.of(otherField), ISSUING.stream(), own).toArray(String[]::new));
+                Streams.concat(Stream.of(otherField, IDLE_TIME), ISSUING.stream(), own).toArray(String[]::new));
     }
 
     private static NamespaceSettings own(JsonBody body) {

@@ -103,6 +103,7 @@ final class NamespaceJson {
                 .put("name", namespace.name())
                 .put("created_by", namespace.createdBy())
                 .put("created_at", namespace.createdAt())
+                .put("delete_when_idle", namespace.idleTime().map(Duration::toSeconds))
                 .put("credential_lifetime", settings.credentialLifetime().toSeconds())
                 .put("discovery_credentials", settings.certificateOnlyDiscovery() ? CERTIFICATE : BOTH)
                 .put("settings", settings(namespace.name(), enrollment))

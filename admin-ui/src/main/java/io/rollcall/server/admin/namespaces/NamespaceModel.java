@@ -25,6 +25,7 @@ import java.util.Optional;
  *     because the page then draws the nodes in a circle instead (see {@link #ring}).
  * @param hour the charts of the last hour, or empty if the namespace has no history
  * @param isManaged whether the gateway issues the namespace's credentials
+ * @param idleStatus what keeps a throwaway namespace, or empty for any other namespace
  * @param access the signed-in user's roles
  * @param now the time of rendering
  */
@@ -36,6 +37,7 @@ public record NamespaceModel(
         FleetMap map,
         Optional<HourCharts> hour,
         boolean isManaged,
+        Optional<String> idleStatus,
         RoleBindings access,
         GatewayView gateway,
         Instant now) {

@@ -53,6 +53,7 @@ public record NamespacePage(Pages pages, Clock clock) {
                         .map(hour ->
                                 HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),
                 facade.enrollment().namespace(name).isPresent(),
+                facade.enrollment().idleStatus(name, detail.summary().cluster(), now),
                 viewer.access(),
                 gateway,
                 now);

@@ -6,7 +6,9 @@ import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.deletion.IdleRule;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
@@ -22,6 +24,7 @@ import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -192,11 +195,18 @@ public final class EnrollmentFacade {
      */
     public void createNamespace(Actor actor, String name, IssuanceRules settings, NamespaceSettings own)
             throws IOException, ChangeRefusedException {
+        createNamespace(actor, name, settings, own, null);
+    }
+
+    /** @param idleTime the idle time after which the gateway deletes the namespace, or null to keep it */
+    public void createNamespace(
+            Actor actor, String name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime)
+            throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         try {
             requireUsableRule(IssuanceRules.DEFAULT, settings);
             NamespaceSettings initial = NamespaceSettings.NONE.merge(own, defaults());
-            namespaces().create(actor.administrator(), parse(name), settings, initial, deleter::requireUnused);
+            namespaces().create(actor.administrator(), parse(name), settings, initial, idleTime, deleter::requireUnused);
         } catch (IllegalArgumentException e) {
             throw invalidSettings(e);
         }
@@ -266,6 +276,11 @@ public final class EnrollmentFacade {
         return identity -> current.isPresent()
                 && identity.state(now) == EnrolledIdentity.State.ENROLLED
                 && !identity.version().equals(current.get());
+    }
+
+    /** Explains what keeps a throwaway namespace. Returns empty for any other namespace. */
+    public Optional<String> idleStatus(String namespace, ClusterHealth cluster, Instant now) {
+        return namespace(namespace).flatMap(managed -> IdleRule.explain(cluster, managed, enrollment.state(), now));
     }
 
     /** Returns the join token for pods, which has no secret, or empty if the namespace has no Kubernetes rule. */

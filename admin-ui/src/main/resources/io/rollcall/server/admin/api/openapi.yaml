@@ -712,6 +712,13 @@ components:
       required: [name]
       properties:
         name: {type: string, description: "1 to 63 lowercase letters, digits and hyphens."}
+        delete_when_idle:
+          type: integer
+          minimum: 10
+          maximum: 2592000
+          description: >-
+            Makes the gateway delete the namespace after this many seconds without a lease, enrollment or renewal.
+            It cannot be added, changed or removed later.
         credential_lifetime:
           type: integer
           minimum: 30
@@ -1060,12 +1067,13 @@ components:
     ManagedNamespace:
       type: object
       required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
-        kubernetes_join_token, cas, identities, outdated_identities]
+        kubernetes_join_token, cas, identities, outdated_identities, delete_when_idle]
       properties:
         changed: {type: boolean, description: Only in the response to a creation. False if the namespace existed.}
         name: {type: string}
         created_by: {type: string}
         created_at: {type: string, format: date-time}
+        delete_when_idle: {type: [integer, "null"], description: The idle time of a throwaway namespace.}
         credential_lifetime: {type: integer}
         discovery_credentials: {type: string, enum: [both, certificate]}
         settings: {$ref: "#/components/schemas/SettingValues"}

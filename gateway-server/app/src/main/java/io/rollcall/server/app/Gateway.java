@@ -48,6 +48,7 @@ public final class Gateway implements AutoCloseable {
     final RegistryPart nodes;
     final ClusterPart gateways;
     final TenantPart tenants;
+    final DeletionService deletion;
     final ApiPart api;
     final AdminPart.Listeners adminListeners;
     final AdminPart admin;
@@ -126,7 +127,7 @@ public final class Gateway implements AutoCloseable {
                 config.settings().leases(quotas::leaseTiming),
                 namespace -> quotas.of(namespace).watchers(),
                 listeners);
-        DeletionService deletion = tenants.attach(base, nodes.registry(), cluster);
+        deletion = tenants.attach(base, nodes.registry(), cluster);
         audit.startRetention();
         gateways = ClusterPart.join(base, nodes, access, cluster, records, reports);
 
@@ -134,10 +135,10 @@ public final class Gateway implements AutoCloseable {
         admin = lifecycle.register(new AdminPart(
                 base, nodes, access, gateways, tenants, deletion, api, adminListeners, dependencies.consoleTiming));
         reloader = reloadOrder.reloader(gateways, tenants, deletion, api, admin);
-        serve(deletion, serving);
+        serve(serving);
     }
 
-    private void serve(DeletionService deletion, ServingState serving) throws IOException {
+    private void serve(ServingState serving) throws IOException {
         Lifecycle lifecycle = base.lifecycle();
         tenants.imports().finishStart();
         api.start(admin.forwardedActions());

@@ -115,7 +115,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
     /** Publishes the addresses at which nodes and administrators reach this gateway. */
     default void advertise(int nodePort, int consolePort) {}
 
-    /** Publishes the IDs of the unfinished deletions whose namespaces this gateway has stopped serving. */
+    /** Publishes the IDs of the unfinished deletions in whose namespaces this gateway no longer admits nodes. */
     default void acknowledgeDeletions(Set<String> ids) {}
 
     /**

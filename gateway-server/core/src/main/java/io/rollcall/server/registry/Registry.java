@@ -366,6 +366,16 @@ public final class Registry implements AutoCloseable {
         writer.refuseCallers(isRevoked);
     }
 
+    /**
+     * Refuses registrations in the namespaces that are about to be deleted (E7). Once the condition holds, any command
+     * that is submitted afterward sees every registration that has been or will be accepted.
+     *
+     * @param isClosing must neither block nor throw
+     */
+    public void refuseRegistrations(Predicate<NamespaceName> isClosing) {
+        writer.refuseRegistrations(isClosing);
+    }
+
     /** Returns the namespaces that are not served because their data cannot be read (D3), each with the problem. */
     public Map<NamespaceName, String> damaged() {
         Map<NamespaceName, String> all = new HashMap<>(withDamagedRecords);

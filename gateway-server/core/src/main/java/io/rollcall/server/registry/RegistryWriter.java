@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.TenantQueue;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.CatchAll;
@@ -71,6 +72,7 @@ final class RegistryWriter implements AutoCloseable {
     private final Thread thread = new Thread(this::run, heartbeat.name());
     private volatile Predicate<CallIdentity> isRevoked = identity -> false;
     private volatile Tenants tenants = new Tenants();
+    private volatile Predicate<NamespaceName> isClosing = name -> false;
     private volatile boolean isClosed;
     /**
      * Set once the writer thread has stopped reading the {@code ready} queue. From then on, a thread that adds a
@@ -102,6 +104,10 @@ final class RegistryWriter implements AutoCloseable {
 
     void shareAmong(Tenants newTenants) {
         tenants = newTenants;
+    }
+
+    void refuseRegistrations(Predicate<NamespaceName> condition) {
+        isClosing = condition;
     }
 
     StoreHealth health() {
@@ -249,6 +255,10 @@ final class RegistryWriter implements AutoCloseable {
                 pending.reply().completeExceptionally(notDurable());
             } else if (isRevoked.test(pending.identity())) {
                 pending.reply().completeExceptionally(RefusedException.certificateRevoked());
+            } else if (pending.command() instanceof RegisterNode && isClosing.test(namespace.name())) {
+                pending.reply()
+                        .completeExceptionally(Refusal.NAMESPACE_CLOSING.because(
+                                "the namespace is about to be deleted; retry in case it is kept"));
             } else {
                 Decision decision = Decision.of(namespace, pending, state);
                 decisions.add(decision);

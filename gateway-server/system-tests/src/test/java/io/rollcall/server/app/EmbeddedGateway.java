@@ -77,6 +77,10 @@ public final class EmbeddedGateway {
         gateway.tenants.enrollment().maintain();
     }
 
+    public void sweepIdleNamespaces() {
+        gateway.deletion.sweepIdleNow().join();
+    }
+
     public Duration sweepPeriod() {
         return LeaseSweeper.period(config.get(Setting.NODE_TIMEOUT));
     }

@@ -30,6 +30,7 @@ class EnrollmentGuideIT extends HostGuideFixture {
         run("create");
         run("enroll");
         run("lifetime");
+        run("throwaway");
         assertThat(run("revoke")).containsPattern("node/1 +revoked");
         assertThatThrownBy(() -> shell.run("rollcall enroll --credentials ~/node"))
                 .hasMessageContaining("was revoked");

@@ -77,6 +77,11 @@ public final class InProcessGateway extends RunningGateway {
         gateway.maintainEnrollment();
     }
 
+    /** Checks for idle namespaces, which the gateway otherwise does every second of real time. */
+    public void sweepIdleNamespaces() {
+        gateway.sweepIdleNamespaces();
+    }
+
     /** Blocks all writes to {@code audit.db}, as a hanging disk does, until the result is closed. */
     public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
         return gateway.hangAuditLog();

@@ -99,6 +99,7 @@ public final class Remedies {
                         + " quota-write-rate or quota-node-write-rate";
             case OUT_OF_MEMORY -> "raise -XX:MaxDirectMemorySize, or lower quota-connections";
             case STORE_UNAVAILABLE, AUDIT_UNAVAILABLE -> "check the overview page for storage alarms";
+            case NAMESPACE_CLOSING -> "start the nodes sooner, or create a namespace with a longer delete-when-idle";
             case NOT_READY -> "retry later; if the error persists, check the overview page for storage alarms";
             case GATEWAY_BEHIND -> "restore this gateway's connection to etcd";
             case NOT_OWNER ->

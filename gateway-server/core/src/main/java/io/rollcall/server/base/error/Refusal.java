@@ -94,6 +94,8 @@ public enum Refusal {
     MEMORY_BUDGET_EXHAUSTED(Code.RESOURCE_EXHAUSTED),
     /** The gateway has no off-heap memory left. */
     OUT_OF_MEMORY(Code.RESOURCE_EXHAUSTED),
+    /** The namespace has been idle, and is about to be deleted. Retry, because the deletion may be canceled. */
+    NAMESPACE_CLOSING(Code.UNAVAILABLE),
     /** The change may or may not have been stored. Send the same request again. */
     STORE_UNAVAILABLE(Code.UNAVAILABLE),
     /** The change could not be written to the audit log. Retry later. */

@@ -55,6 +55,8 @@ public final class AuditEvent {
         NAMESPACE_OPENED,
         /** A namespace is no longer served. */
         NAMESPACE_CLOSED,
+        /** The gateway started to delete a throwaway namespace, because it was idle. */
+        NAMESPACE_IDLE,
         /** A deleted namespace's nodes and history were erased. The event has the revisions that the erasure used. */
         NAMESPACE_ERASED,
         /** The audit log was found to be modified, corrupted or incomplete. */
@@ -212,6 +214,7 @@ public final class AuditEvent {
                             RESTORED,
                             NAMESPACE_OPENED,
                             NAMESPACE_CLOSED,
+                            NAMESPACE_IDLE,
                             NAMESPACE_ERASED,
                             CHAIN_BROKEN,
                             RECORDS_DELETED,

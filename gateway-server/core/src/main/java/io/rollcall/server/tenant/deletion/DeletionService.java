@@ -38,18 +38,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread, and reports
- * damaged namespaces. Thread-safe.
+ * Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread, and starts those of
+ * idle namespaces. Also reports damaged namespaces. Thread-safe.
  */
 public final class DeletionService implements Reloadable, AutoCloseable {
     private static final Duration DAMAGE_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(DeletionService.class);
+    private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final long POLL_MILLIS = 100;
     private static final int POLLS_PER_RETRY = 10;
     private static final long ERASE_TIMEOUT_SECONDS = 10;
 
     private final Deletions deletions;
     private final NamespaceDeleter deleter;
+    private final IdleCollector idle;
     private final Registry registry;
     private final Alarms alarms;
     private final List<NamespaceRecords> kinds;
@@ -89,6 +91,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         kinds = List.of(
                 blocklist::removeAll, (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
 
+        idle = new IdleCollector(base, enrollment.state(), registry, deleter, cluster.audit(), this::havePeersPublished);
         records.onQuarantine(registry::markRecordsDamaged);
         enrollment.served().deferNewWhile(deleter::mayHaveMissedADeletion);
     }
@@ -103,8 +106,27 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         List<NamespaceRecords> records =
                 Stream.concat(Stream.of(roles), kinds.stream()).toList();
         thread.execute(() -> pollWhilePending(records));
+        thread.repeat(this::sweepIdle, IDLE_CHECK_INTERVAL);
         reportDamage();
         threads.repeat(this::reportDamage, DAMAGE_CHECK_INTERVAL);
+    }
+
+    /** Checks for idle namespaces now, in addition to the check in each second. */
+    public CompletableFuture<Void> sweepIdleNow() {
+        return CompletableFuture.runAsync(this::sweepIdle, thread);
+    }
+
+    private void sweepIdle() {
+        acknowledge();
+        try {
+            idle.sweep();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void acknowledge() {
+        cluster.acknowledgeDeletions(Set.copyOf(Sets.union(deletions.pendingIds(), idle.marks())));
     }
 
     public NamespaceDeleter deleter() {
@@ -147,7 +169,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     }
 
     private void poll(List<NamespaceRecords> records) {
-        cluster.acknowledgeDeletions(deletions.pendingIds());
+        acknowledge();
         boolean isRetryDue = ++polls % POLLS_PER_RETRY == 0;
         for (NamespaceName name :
                 isRetryDue ? deletions.pending() : Sets.difference(deletions.pending(), Set.copyOf(failing))) {
@@ -177,8 +199,12 @@ public final class DeletionService implements Reloadable, AutoCloseable {
 
     /** A peer that has not seen the deletion could still forward a call from the deleted namespace into the next one. */
     private boolean isAcknowledged(NamespaceDeletion deletion) {
+        return havePeersPublished(deletion.id());
+    }
+
+    private boolean havePeersPublished(String id) {
         return cluster.status().stream().flatMap(ClusterStatus::peers).allMatch(peer -> peer.deletions()
-                .contains(deletion.id()));
+                .contains(id));
     }
 
     private void complete(NamespaceName name, List<NamespaceRecords> records)

@@ -126,6 +126,15 @@ public final class NamespaceDeleter {
         deletions.replace(previous, deletion, by.and(List.of(Change.check(Kind.NAMESPACE, name.value(), null))));
     }
 
+    /** Starts to delete a namespace that has exactly this record, and does not wait for the result. */
+    void startIfUnchanged(String by, NamespaceRecord namespace) throws IOException {
+        NamespaceName name = new NamespaceName(namespace.name());
+        NamespaceDeletion previous = deletions.refresh(name).orElse(null);
+        NamespaceDeletion deletion = new NamespaceDeletion(name.value(), by, clock.instant(), null);
+        namespaces.remove(namespace, List.of(deletions.change(name, previous, deletion)));
+        deletions.refresh(name);
+    }
+
     /** Implements {@link ManagedNamespaces.NameCheck}. */
     public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
         List<Change> conditions = requireAvailable(name);

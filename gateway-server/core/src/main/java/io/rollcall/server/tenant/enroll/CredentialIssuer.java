@@ -44,8 +44,8 @@ record CredentialIssuer(
         String version = version(namespace);
         Instant now = clock.instant();
         Authority authority = namespace.signing(now);
-        // An ephemeral identity's id is reserved for one lifetime after its stored renewal (E6).
-        Instant start = identity.ephemeral() ? Comparators.min(now, identity.renewedAt()) : now;
+        // The ID or the namespace is kept for only one lifetime after the stored renewal (E6, E7).
+        Instant start = namespace.storesRenewalsOf(identity) ? Comparators.min(now, identity.renewedAt()) : now;
         Instant expiry = start.plus(namespace.settings().lifetimeOf(identity));
         if (authority.retiresAt() != null) {
             expiry = Comparators.min(expiry, authority.retiresAt()); // The lifetime was raised during the rotation.

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles each request on the enrollment port: verifies its proof, determines the identity, and issues credentials.
  * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2) or the
- * identity is ephemeral. Thread-safe.
+ * renewal {@linkplain ManagedNamespace#storesRenewalsOf must be stored}. Thread-safe.
  */
 public record Enroller(
         EnrollmentState state,
@@ -95,7 +95,19 @@ public record Enroller(
             proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
         }
         limits.countIssuance(proven.namespace().ref(), proven.identity().name());
-        return issuer.issue(proven.namespace(), storeIfEphemeral(proven.identity()), request);
+        EnrolledIdentity identity = storeIfRequired(proven.namespace(), proven.identity());
+        requireNotClosing(proven.namespace());
+        return issuer.issue(proven.namespace(), identity, request);
+    }
+
+    /** This check follows the write, so a request that passes it is visible to the owner's last check (E7). */
+    private void requireNotClosing(ManagedNamespace namespace) throws EnrollmentRefusedException {
+        if (state.namespaces()
+                .find(namespace.name())
+                .filter(latest -> latest.id().equals(namespace.id()) && latest.closingSince().isEmpty())
+                .isEmpty()) {
+            throw Reason.UNAVAILABLE.because("the namespace is about to be deleted; retry in case it is kept");
+        }
     }
 
     /**
@@ -121,11 +133,10 @@ public record Enroller(
                 });
     }
 
-    /** Every gateway must know when an ephemeral identity's last certificate expires, before it reuses the id (E6). */
-    private EnrolledIdentity storeIfEphemeral(EnrolledIdentity identity)
+    private EnrolledIdentity storeIfRequired(ManagedNamespace namespace, EnrolledIdentity identity)
             throws IOException, EnrollmentRefusedException {
         Instant now = clock.instant();
-        if (!identity.ephemeral() || now.isBefore(identity.renewedAt().plus(MIN_WRITE_INTERVAL))) {
+        if (!namespace.storesRenewalsOf(identity) || now.isBefore(identity.renewedAt().plus(MIN_WRITE_INTERVAL))) {
             return identity;
         }
         requireCurrentState();

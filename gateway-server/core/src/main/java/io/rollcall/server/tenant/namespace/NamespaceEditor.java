@@ -190,7 +190,7 @@ public final class NamespaceEditor {
         if (previous == null) {
             NamespaceSettings initial =
                     NamespaceSettings.NONE.merge(withInitialTimeouts(definition.settings()), defaults());
-            return managed.draft(by, definition.name(), IssuanceRules.DEFAULT.with(definition), initial);
+            return managed.draft(by, definition.name(), IssuanceRules.DEFAULT.with(definition), initial, null);
         }
         ManagedNamespace issued = requireEditable(previous).issued();
         if (issued == null) {

@@ -1,8 +1,11 @@
 package io.rollcall.server.tenant.state;
 
 import com.google.common.collect.Comparators;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The trust in the {@link NamespaceRecord} of a namespace whose credentials the gateway
@@ -17,6 +20,7 @@ import java.util.List;
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
  * @param authorities the CAs, oldest first; never empty
  * @param longerCredentialsUntil the latest expiry of the credentials that were issued before the lifetime was reduced
+ * @param throwaway null unless the gateway deletes the namespace once it is idle
  */
 public record ManagedNamespace(
         String name,
@@ -25,7 +29,8 @@ public record ManagedNamespace(
         Instant createdAt,
         IssuanceRules settings,
         List<Authority> authorities,
-        Instant longerCredentialsUntil) {
+        Instant longerCredentialsUntil,
+        @Nullable Throwaway throwaway) {
 
     public ManagedNamespace {
         if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
@@ -80,11 +85,35 @@ public record ManagedNamespace(
     public ManagedNamespace withSettings(IssuanceRules changed, Instant now) {
         boolean isShorter = changed.credentialLifetime().compareTo(settings.credentialLifetime()) < 0;
         Instant until = isShorter ? lastExpiry(now) : longerCredentialsUntil;
-        return new ManagedNamespace(name, id, createdBy, createdAt, changed, authorities, until);
+        return new ManagedNamespace(name, id, createdBy, createdAt, changed, authorities, until, throwaway);
     }
 
     public ManagedNamespace withAuthorities(List<Authority> changed) {
-        return new ManagedNamespace(name, id, createdBy, createdAt, settings, changed, longerCredentialsUntil);
+        return new ManagedNamespace(name, id, createdBy, createdAt, settings, changed, longerCredentialsUntil, throwaway);
+    }
+
+    /** Returns the idle time after which the gateway deletes the namespace, or empty if it never does. */
+    public Optional<Duration> idleTime() {
+        return Optional.ofNullable(throwaway).map(Throwaway::idleTime);
+    }
+
+    /** See {@link Throwaway#closingSince}. */
+    public Optional<Instant> closingSince() {
+        return Optional.ofNullable(throwaway).map(Throwaway::closingSince);
+    }
+
+    public ManagedNamespace withClosingSince(@Nullable Instant time) {
+        Throwaway next = new Throwaway(idleTime().orElseThrow(), time);
+        return new ManagedNamespace(
+                name, id, createdBy, createdAt, settings, authorities, longerCredentialsUntil, next);
+    }
+
+    /**
+     * Returns whether a renewal is stored before it is answered. Every gateway must know when the last certificate
+     * expires before it reuses an ephemeral ID (E6) or deletes an idle namespace (E7).
+     */
+    public boolean storesRenewalsOf(EnrolledIdentity identity) {
+        return identity.ephemeral() || throwaway != null;
     }
 
     /** Returns the reference by which other records belong to this namespace. */

@@ -9,6 +9,7 @@ import io.rollcall.server.tenant.state.NamespaceRecord.Source;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates managed namespaces, and rotates their CAs. Thread-safe.
@@ -84,19 +86,22 @@ public record ManagedNamespaces(
     }
 
     public void create(
-            Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own, NameCheck otherUses)
+            Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime, NameCheck otherUses)
             throws IOException, ChangeRefusedException {
         requireMasterKey();
         if (records.findLatest(name.value())
                 .filter(record -> record.source() == Source.API)
                 .isPresent()) {
+            String remedy = find(name.value()).flatMap(ManagedNamespace::idleTime).equals(Optional.ofNullable(idleTime))
+                    ? "; to change its settings, configure it"
+                    : " with another value of delete-when-idle, which cannot be changed; choose another name";
             throw new ChangeRefusedException(
                     "already_exists",
-                    "the namespace " + name + " already exists; to change its settings, configure it");
+                    "the namespace " + name + " already exists" + remedy);
         }
         List<Change> unusedName = otherUses.requireUnused(name);
         records.requireRoom();
-        records.putIfRoom(null, draft(by, name, settings, own), Map.of(), by.and(unusedName));
+        records.putIfRoom(null, draft(by, name, settings, own, idleTime), Map.of(), by.and(unusedName));
     }
 
     /**
@@ -104,7 +109,7 @@ public record ManagedNamespaces(
      *
      * @throws ChangeRefusedException if the master key is missing or wrong
      */
-    public NamespaceRecord draft(Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own)
+    public NamespaceRecord draft(Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime)
             throws ChangeRefusedException {
         Authorities keys = requireMasterKey();
         Collection<ManagedNamespace> existing = all();
@@ -116,7 +121,8 @@ public record ManagedNamespaces(
         Instant now = clock.instant();
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
-        ManagedNamespace created = new ManagedNamespace(ref.name(), ref.id(), by.name(), now, settings, first, now);
+        Throwaway throwaway = idleTime == null ? null : new Throwaway(idleTime, null);
+        ManagedNamespace created = new ManagedNamespace(ref.name(), ref.id(), by.name(), now, settings, first, now, throwaway);
         return new NamespaceRecord(ref.name(), ref.id(), null, Source.API, own, created, null);
     }
 

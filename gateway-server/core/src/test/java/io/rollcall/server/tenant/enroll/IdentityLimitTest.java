@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class IdentityLimitTest {
     private static final Authority CA = Authority.of(1, "", "", "", NOW);
     private static final ManagedNamespace ALPHA =
-            new ManagedNamespace("alpha", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW);
+            new ManagedNamespace("alpha", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW, null);
 
     private static final class MemoryStore implements RecordStore {
         private final Map<String, String> records = new HashMap<>();
@@ -112,7 +112,7 @@ class IdentityLimitTest {
         assertThatThrownBy(() -> new PodEnrollment(null, identities, collector, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
-        collector.makeSpace(new ManagedNamespace("beta", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW));
+        collector.makeSpace(new ManagedNamespace("beta", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW, null));
     }
 
     @Test

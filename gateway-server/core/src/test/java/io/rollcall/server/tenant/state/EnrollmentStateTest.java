@@ -71,6 +71,7 @@ class EnrollmentStateTest {
                         new NamespaceName(name),
                         IssuanceRules.DEFAULT,
                         NamespaceSettings.NONE,
+                        null,
                         unused -> List.of());
         return state.namespaces().find(name).orElseThrow();
     }

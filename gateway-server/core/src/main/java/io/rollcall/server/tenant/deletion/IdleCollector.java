@@ -1,0 +1,214 @@
+package io.rollcall.server.tenant.deletion;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Iterables;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.Draft;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.tenant.deletion.IdleRule.Observation;
+import io.rollcall.server.tenant.deletion.IdleRule.Verdict;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.text.Durations;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the {@link IdleRule} to the throwaway namespaces that this gateway owns. No transaction covers both the
+ * registry and the records, so a deletion takes three steps (E7):
+ *
+ * <ol>
+ *   <li>The owner marks the namespace's record as closing. A gateway that has the mark admits no node.
+ *   <li>Once all gateways have the mark, the owner waits for the changes in progress, and applies the rule again.
+ *   <li>The owner either deletes the marked record, or removes the mark.
+ * </ol>
+ *
+ * <p>Timers are only in memory. A new owner therefore removes the mark before it admits a node, which makes a late
+ * deletion by the previous owner fail. Only the thread of the {@link DeletionService} may use this class.
+ */
+final class IdleCollector {
+    private static final Logger log = LoggerFactory.getLogger(IdleCollector.class);
+
+    /** Each step writes to the store, and the deletions that users request share the thread (I4). */
+    private static final int MAX_STEPS_PER_SWEEP = 32;
+
+    /** A gateway that never acknowledges the mark must not keep nodes out. */
+    private static final Duration MAX_CLOSING_TIME = Duration.ofSeconds(30);
+
+    private static final long WAIT_SECONDS = 10;
+
+    private final EnrollmentState enrollment;
+    private final Registry registry;
+    private final NamespaceDeleter deleter;
+    private final Audit audit;
+    private final Predicate<String> isAcknowledged;
+    private final Clock clock;
+    private final Ticker ticker;
+
+    /** By the namespace's ID. */
+    private final Map<String, Timer> timers = new HashMap<>();
+
+    /** Both times are monotonic, so that a step of the wall clock cannot shorten the idle time. */
+    private record Timer(Observation last, long observedAt, long startedAt) {}
+
+    /** @param isAcknowledged whether all other gateways have published one of their {@link #marks} */
+    IdleCollector(
+            BasePart base,
+            EnrollmentState enrollment,
+            Registry registry,
+            NamespaceDeleter deleter,
+            Audit audit,
+            Predicate<String> isAcknowledged) {
+        this.enrollment = enrollment;
+        this.registry = registry;
+        this.deleter = deleter;
+        this.audit = audit;
+        this.isAcknowledged = isAcknowledged;
+        clock = base.clock();
+        ticker = base.ticker();
+        // The record is removed shortly before the registry stops serving the namespace.
+        registry.refuseRegistrations(name -> enrollment
+                .namespaces()
+                .records()
+                .find(name.value())
+                .map(record -> markOf(record).isPresent())
+                .orElse(true));
+    }
+
+    /** Returns an ID for each mark that this gateway has received. */
+    Set<String> marks() {
+        return enrollment.namespaces().records().all().stream()
+                .flatMap(record -> markOf(record).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<String> markOf(NamespaceRecord record) {
+        return Optional.ofNullable(record.issued())
+                .flatMap(ManagedNamespace::closingSince)
+                .map(since -> record.id() + "/" + since.toEpochMilli());
+    }
+
+    /** Observes each namespace, and takes the steps that are due. Blocks while it writes to the store. */
+    void sweep() throws InterruptedException {
+        Set<String> owned = new HashSet<>();
+        List<NamespaceRecord> due = new ArrayList<>();
+        for (NamespaceRecord record : enrollment.namespaces().records().all()) {
+            if (record.issued() != null && record.issued().throwaway() != null) {
+                ownedRegistry(record).ifPresent(nodes -> {
+                    owned.add(record.id());
+                    Verdict verdict = observe(record, nodes);
+                    if (verdict != Verdict.UNKNOWN && markOf(record).isPresent()) {
+                        due.add(0, record); // A closing namespace refuses nodes, so it must not wait.
+                    } else if (verdict == Verdict.DELETE) {
+                        due.add(record);
+                    }
+                });
+            }
+        }
+        timers.keySet().retainAll(owned);
+        for (NamespaceRecord record : Iterables.limit(due, MAX_STEPS_PER_SWEEP)) {
+            try {
+                deleteOrReopen(markOf(record).isPresent() ? record : mark(record, clock.instant()));
+            } catch (IOException | ExecutionException | TimeoutException e) {
+                timers.remove(record.id());
+                log.atWarn()
+                        .addKeyValue("namespace", record.name())
+                        .log("cannot delete the idle namespace {}; its timer restarts: {}", record.name(), e.toString());
+                return; // The other steps would probably wait for the same store.
+            }
+        }
+    }
+
+    private Optional<NamespaceRegistry> ownedRegistry(NamespaceRecord record) {
+        return registry.find(new NamespaceName(record.name())).filter(NamespaceRegistry::isOwner);
+    }
+
+    private Verdict observe(NamespaceRecord record, NamespaceRegistry nodes) {
+        ManagedNamespace namespace = Objects.requireNonNull(record.issued());
+        Observation seen = Observation.of(ClusterHealth.of(registry, nodes), namespace, enrollment, clock.instant());
+        long now = ticker.read();
+        Timer before = timers.get(record.id());
+        long startedAt =
+                before != null && IdleRule.hasStayedIdle(before.last(), seen, Duration.ofNanos(now - before.observedAt()))
+                        ? before.startedAt()
+                        : now;
+        timers.put(record.id(), new Timer(seen, now, startedAt));
+        return IdleRule.decide(seen, Duration.ofNanos(now - startedAt), namespace.idleTime().orElseThrow());
+    }
+
+    /** @param since null removes the mark */
+    private NamespaceRecord mark(NamespaceRecord record, @Nullable Instant since) throws IOException {
+        NamespaceRecord next = record.with(Objects.requireNonNull(record.issued()).withClosingSince(since));
+        enrollment.namespaces().records().put(record, next, Map.of(), List.of());
+        return next;
+    }
+
+    private void deleteOrReopen(NamespaceRecord marked)
+            throws IOException, ExecutionException, TimeoutException, InterruptedException {
+        ManagedNamespace namespace = Objects.requireNonNull(marked.issued());
+        NamespaceRegistry nodes = ownedRegistry(marked).orElse(null);
+        if (nodes == null) {
+            return;
+        }
+        boolean isClosed = isAcknowledged.test(markOf(marked).orElseThrow());
+        if (isClosed) {
+            awaitChangesInProgress(nodes);
+        }
+        Duration closingFor = Duration.between(namespace.closingSince().orElseThrow(), clock.instant());
+        if (observe(marked, nodes) != Verdict.DELETE) {
+            mark(marked, null);
+        } else if (isClosed) {
+            delete(marked, namespace.idleTime().orElseThrow());
+        } else if (closingFor.abs().compareTo(MAX_CLOSING_TIME) > 0) {
+            throw new TimeoutException("another gateway has not acknowledged that the namespace is closing");
+        }
+    }
+
+    private void awaitChangesInProgress(NamespaceRegistry nodes)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        // This command changes nothing. Its reply follows the earlier commands, and confirms the ownership.
+        nodes.submit(Draft::state).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        if (!registry.freshness().catchUp().get(WAIT_SECONDS, TimeUnit.SECONDS)) {
+            throw new TimeoutException("this gateway may have missed an enrollment or a renewal");
+        }
+    }
+
+    private void delete(NamespaceRecord marked, Duration idleTime) throws IOException {
+        String cause = "idle for " + Durations.format(idleTime);
+        Supplier<AuditEvent> event = () -> AuditEvent.of(clock.instant(), AuditEvent.Kind.NAMESPACE_IDLE)
+                .in(new NamespaceName(marked.name()))
+                .with("message", cause);
+        audit.trail().record(event.get().accepted());
+        try {
+            deleter.startIfUnchanged("the gateway (" + cause + ")", marked);
+        } catch (IOException e) {
+            audit.trail().enqueue(event.get().refused("FAILED"));
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.rollcall.server.tenant.deletion;
+
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.EndedSessions;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.text.Durations;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a throwaway namespace is deleted (E7). These functions perform no I/O and read no clock. With an idle
+ * time of one hour, and certificates that last until 18:00:
+ *
+ * <pre>
+ *   at 12:00                             the namespace is deleted
+ *   the last node deregisters            at 13:00
+ *   the last node's lease expires        at 18:00, because the node may only have lost the gateway
+ *   the last member with a disk stops    an hour after that member has been retired
+ * </pre>
+ */
+public final class IdleRule {
+    /** After a longer gap between observations, the gateway may have been paused, and unreachable for the nodes. */
+    static final Duration MAX_GAP = Duration.ofSeconds(30);
+
+    private IdleRule() {}
+
+    /** The first reason that keeps the namespace, or else {@code DELETE}. */
+    enum Verdict {
+        UNKNOWN,
+        IN_USE,
+        EXPECTS_MEMBERS,
+        SILENT,
+        WAITING,
+        DELETE
+    }
+
+    /** The latest certificate of an identity that is not revoked. */
+    record Certificate(IdentityName identity, Instant issuedAt, Instant expiresAt) {}
+
+    /** @param time the wall-clock time, which is compared only with the expiry of certificates */
+    record Observation(ClusterHealth cluster, List<Certificate> certificates, Instant time) {
+        static Observation of(
+                ClusterHealth cluster, ManagedNamespace namespace, EnrollmentState enrollment, Instant time) {
+            if (cluster.state().liveCount() > 0) { // A running cluster is not scanned every second.
+                return new Observation(cluster, List.of(), time);
+            }
+            List<Certificate> certificates = enrollment.identities().all(namespace.ref()).stream()
+                    .filter(identity -> identity.revocation() == null)
+                    .map(identity -> new Certificate(
+                            identity.name(),
+                            identity.renewedAt(),
+                            enrollment.renewals().lastExpiry(namespace, identity, identity.renewedAt())))
+                    .toList();
+            return new Observation(cluster, certificates, time);
+        }
+
+        private boolean isVacant() {
+            return cluster.health() != Health.UNKNOWN && cluster.state().liveCount() == 0;
+        }
+
+        private Set<Map.Entry<IdentityName, Instant>> issuances() {
+            return certificates.stream()
+                    .map(certificate -> Map.entry(certificate.identity(), certificate.issuedAt()))
+                    .collect(Collectors.toSet());
+        }
+
+        /** Includes the members that a reset has stopped, because their records no longer show who has a disk. */
+        private List<Integer> expectedMembers() {
+            EndedSessions ended = cluster.state().endedSessions();
+            return ended.byNode().keySet().stream()
+                    .filter(id -> ended.departureOf(id)
+                            .filter(departure -> departure.isMissingFrom(cluster.state().bootstrap()))
+                            .isPresent())
+                    .map(NodeId::value)
+                    .sorted()
+                    .toList();
+        }
+
+        /** Returns when the last certificate of a node that may still be running expires. */
+        private Instant silentUntil() {
+            return certificates.stream()
+                    .filter(certificate -> certificate.identity().nodeId().stream().anyMatch(this::mayBeRunning))
+                    .map(Certificate::expiresAt)
+                    .max(Comparator.naturalOrder())
+                    .orElse(Instant.MIN);
+        }
+
+        private boolean mayBeRunning(int node) {
+            return cluster.state().endedSessions().of(NodeId.of(node)).stream()
+                    .limit(1)
+                    .anyMatch(end -> end.reason() != SessionEnd.Reason.REMOVED || end.expiredMember() != null);
+        }
+    }
+
+    /**
+     * Returns whether the namespace has been idle throughout the gap between two observations. If not, its timer
+     * restarts. A lease that began and ended within the gap leaves an ended session, and a takeover starts a branch.
+     * A reset or a retirement also restarts the timer, so that a mistaken one does not cause an immediate deletion.
+     */
+    static boolean hasStayedIdle(Observation before, Observation after, Duration gap) {
+        NamespaceState earlier = before.cluster().state();
+        NamespaceState later = after.cluster().state();
+        return before.isVacant()
+                && after.isVacant()
+                && gap.compareTo(MAX_GAP) <= 0
+                && earlier.branches().current() == later.branches().current()
+                && earlier.bootstrap().epoch() == later.bootstrap().epoch()
+                && earlier.endedSessions().equals(later.endedSessions())
+                && before.issuances().containsAll(after.issuances());
+    }
+
+    static Verdict decide(Observation seen, Duration idleFor, Duration idleTime) {
+        if (seen.cluster().health() == Health.UNKNOWN) {
+            return Verdict.UNKNOWN;
+        } else if (seen.cluster().state().liveCount() > 0) {
+            return Verdict.IN_USE;
+        } else if (!seen.expectedMembers().isEmpty()) {
+            return Verdict.EXPECTS_MEMBERS;
+        } else if (!seen.time().isAfter(seen.silentUntil())) {
+            return Verdict.SILENT;
+        }
+        return idleFor.compareTo(idleTime) < 0 ? Verdict.WAITING : Verdict.DELETE;
+    }
+
+    /** Returns a few sentences on what keeps a throwaway namespace, or empty for any other namespace. */
+    public static Optional<String> explain(
+            ClusterHealth cluster, ManagedNamespace namespace, EnrollmentState enrollment, Instant now) {
+        return namespace.idleTime().map(time -> explain(Observation.of(cluster, namespace, enrollment, now), time));
+    }
+
+    /** Omits the remaining time, which only the namespace's owner knows. */
+    private static String explain(Observation seen, Duration idleTime) {
+        String state =
+                switch (decide(seen, Duration.ZERO, idleTime)) {
+                    case UNKNOWN -> "Its health is unknown at this gateway.";
+                    case IN_USE -> "It is in use.";
+                    case EXPECTS_MEMBERS ->
+                        "It stays because its cluster still expects " + Issue.naming(seen.expectedMembers())
+                                + ", whose data may be on disk. If that data is no longer needed, remove each expected"
+                                + " node, or delete the namespace.";
+                    case SILENT ->
+                        "It stays at least until " + seen.silentUntil().truncatedTo(ChronoUnit.SECONDS)
+                                + ", when the certificates of its silent nodes expire. They may only have lost the"
+                                + " gateway.";
+                    case WAITING, DELETE -> "It is idle now.";
+                };
+        return "This namespace is deleted after " + Durations.format(idleTime)
+                + " without a lease, enrollment or renewal. " + state;
+    }
+}
