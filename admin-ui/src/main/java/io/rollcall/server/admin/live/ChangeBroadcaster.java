@@ -128,6 +128,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
             long current = tick.incrementAndGet();
             names.forEach(name -> lastChangeTicks.put(name, current));
             if (isAgeRefreshDue) {
+                // These entries no longer affect any result, and their namespaces may have been deleted.
+                lastChangeTicks.values().removeIf(changedAt -> changedAt <= lastAgeRefreshTick);
                 lastAgeRefreshTick = current;
             }
         }

@@ -106,6 +106,7 @@ public final class ReplicatedEvents implements RegistryListener {
     @Override
     public void end(NamespaceName namespace) {
         timelines.remove(namespace.value());
+        ownBranches.remove(namespace);
         owners.remove(namespace.value());
     }
 

@@ -10,9 +10,11 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RetainedHistory;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -34,6 +36,9 @@ public final class GatewayBudget implements RegistryListener {
     private final SharedCapacity memory;
     private final SharedCapacity connections;
     private final Map<NamespaceName, NamespaceBudget> namespaces = new ConcurrentHashMap<>();
+
+    /** The budgets that were unused at the last {@link #dropUnused}, and that nobody has requested since. */
+    private final Map<NamespaceName, NamespaceBudget> unused = new ConcurrentHashMap<>();
 
     /** Creates a budget whose tenants no other resource uses. */
     public GatewayBudget(long heapBytes, int maxConnections) {
@@ -57,7 +62,32 @@ public final class GatewayBudget implements RegistryListener {
 
     public NamespaceBudget of(NamespaceName namespace) {
         return namespaces.computeIfAbsent(
-                namespace, name -> new NamespaceBudget(memory, connections, () -> tenants.of(name)));
+                namespace,
+                name -> Objects.requireNonNullElseGet(
+                        unused.remove(name), () -> new NamespaceBudget(memory, connections, () -> tenants.of(name))));
+    }
+
+    /**
+     * Drops the budgets that have been unused since the previous call, and returns their names. Leave several seconds
+     * between calls, because a thread that has just requested a budget may not have charged it yet.
+     */
+    public List<NamespaceName> dropUnused() {
+        List<NamespaceName> dropped = new ArrayList<>();
+        unused.forEach((name, budget) -> {
+            if (budget.isUnused() && unused.remove(name, budget)) {
+                dropped.add(name);
+            }
+        });
+        for (NamespaceName name : namespaces.keySet()) {
+            namespaces.computeIfPresent(name, (same, budget) -> {
+                if (!budget.isUnused()) {
+                    return budget;
+                }
+                unused.put(name, budget);
+                return null;
+            });
+        }
+        return dropped;
     }
 
     public NamespaceBudget of(String namespace) {

@@ -69,6 +69,11 @@ public final class NamespaceBudget {
         addRecords(-INCLUDED_RECORD_BYTES);
     }
 
+    /** Returns whether the namespace is not served, and has no record, connection or call left. */
+    boolean isUnused() {
+        return memory.holdsOnly(0) && connections.holdsOnly(0) && records.holdsOnly(-INCLUDED_RECORD_BYTES);
+    }
+
     long claimOn(SharedCapacity capacity) {
         return memory.claimOn(capacity) + records.claimOn(capacity) + connections.claimOn(capacity);
     }

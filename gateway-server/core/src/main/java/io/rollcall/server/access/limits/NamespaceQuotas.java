@@ -44,7 +44,13 @@ public final class NamespaceQuotas {
         effective.put(namespace, quotas); // This comes last, because it makes the namespace known.
     }
 
-    /** Returns whether the namespace has been served at any time since the gateway started. */
+    /** Forgets a deleted namespace, which must have no calls in flight. */
+    public synchronized void remove(NamespaceName namespace) {
+        effective.remove(namespace);
+        typed.remove(namespace);
+    }
+
+    /** Returns whether the namespace has been served since the gateway started, and has not been removed. */
     public boolean isKnown(NamespaceName namespace) {
         return effective.containsKey(namespace);
     }

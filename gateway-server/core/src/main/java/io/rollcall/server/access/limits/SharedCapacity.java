@@ -174,6 +174,10 @@ public final class SharedCapacity {
             return new Borrower(tenant.get(), purpose);
         }
 
+        synchronized boolean holdsOnly(long storedAmount) {
+            return share == 0 && stored == storedAmount && prepaid == 0 && open == 0;
+        }
+
         synchronized long claimOn(SharedCapacity resource) {
             return resource == SharedCapacity.this ? claim(0, 0, 0) : 0;
         }

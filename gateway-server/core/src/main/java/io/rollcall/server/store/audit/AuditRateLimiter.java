@@ -61,10 +61,13 @@ public final class AuditRateLimiter {
 
     private static final class Limit {
         private final Bucket bucket;
+        private final int burst;
+        private boolean isDropped;
         private long suppressed;
         private long summaryDueAt;
 
         Limit(Budget budget, Ticker ticker) {
+            burst = budget.burst;
             Duration interval = Duration.ofNanos(Math.round(WINDOW_NANOS / budget.perSecond));
             bucket = TokenBuckets.of(budget.burst, 1, interval, ticker);
         }
@@ -86,16 +89,21 @@ public final class AuditRateLimiter {
     public boolean tryAcquire(
             Kind kind, @Nullable NamespaceName namespace, String reason, String caller, Budget budget) {
         long now = ticker.read();
-        Limit limit =
-                limits.computeIfAbsent(new Key(kind, namespace, reason, caller), key -> new Limit(budget, ticker));
-        if (limit.bucket.tryConsume(1)) {
-            return true;
-        }
-        synchronized (limit) {
-            if (limit.suppressed++ == 0) {
-                limit.summaryDueAt = now + budget.summaryPeriod.toNanos();
+        Key key = new Key(kind, namespace, reason, caller);
+        while (true) {
+            Limit limit = limits.computeIfAbsent(key, absent -> new Limit(budget, ticker));
+            synchronized (limit) {
+                if (limit.isDropped) {
+                    continue;
+                }
+                if (limit.bucket.tryConsume(1)) {
+                    return true;
+                }
+                if (limit.suppressed++ == 0) {
+                    limit.summaryDueAt = now + budget.summaryPeriod.toNanos();
+                }
+                return false;
             }
-            return false;
         }
     }
 
@@ -117,6 +125,11 @@ public final class AuditRateLimiter {
                 if (limit.suppressed > 0 && (includeUnfinished || limit.summaryDueAt - now <= 0)) {
                     summaries.add(summary(key, limit.suppressed));
                     limit.suppressed = 0;
+                }
+                // A full bucket is the same as a new one, and its namespace or user may no longer exist.
+                if (limit.suppressed == 0 && limit.bucket.getAvailableTokens() >= limit.burst) {
+                    limit.isDropped = true;
+                    limits.remove(key, limit);
                 }
             }
         });

@@ -195,6 +195,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         uptime.ifPresent(Uptime::update);
         flush();
         state.prune();
+        served.releaseDeleted();
     }
 
     /** Renewals and reports change the same records, so concurrent writes would conflict. */

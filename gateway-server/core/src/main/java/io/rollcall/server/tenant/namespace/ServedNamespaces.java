@@ -131,6 +131,15 @@ public final class ServedNamespaces {
         }
     }
 
+    /** Frees the budgets and quotas of the deleted namespaces whose last calls have ended. */
+    public synchronized void releaseDeleted() {
+        for (NamespaceName name : quotas.budget().dropUnused()) {
+            if (records.find(name.value()).isEmpty() && !applied.containsKey(name.value())) {
+                quotas.remove(name);
+            }
+        }
+    }
+
     /** Applies one record. A record that cannot be used raises an alarm, and does not affect other namespaces. */
     synchronized void update(NamespaceName name) {
         NamespaceRecord record =
