@@ -22,7 +22,7 @@
 </section>
 <section class="card narrow">
     <h2>Reset password</h2>
-    <p>${name} gets a one-time password and is signed out of all sessions. The current password stops working.</p>
+    <p>${name} gets a one-time password and is signed out of all sessions. The current password and all personal tokens stop working.</p>
     <form method="post" action="/accounts/${name}/password">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         <input type="hidden" name="version" value="${model.account().editVersion()}">
@@ -31,16 +31,12 @@
 </section>
 <section class="card narrow">
     <h2>Remove account</h2>
-    <p>${name} is signed out of all sessions and cannot sign in again.</p>
+    <p>${name} is signed out of all sessions and cannot sign in again. All personal tokens stop working.</p>
     @if(model.issued().isEmpty())
-      <p class="muted" data-testid="credentials">No valid API token, join token, operator or reader is known to come from ${name}.</p>
+      <p class="muted" data-testid="credentials">No valid API token, join token, operator or reader is known to come from ${name}, and the account's teams and namespaces have no tokens.</p>
     @else
-      <p><strong>These credentials keep working</strong> if you remove the account, change its role or reset its password. They were issued by ${name}, directly or with an API token, or by a removed API token whose creator is no longer known. Before you remove the account, make it a viewer so that it cannot issue more. Then revoke those that ${name} may still hold, from top to bottom.</p>
-      <ul class="credentials" data-testid="credentials">
-        @for(var credential : model.issued())
-          <li><a href="${credential.revokePath()}">${credential.name()}</a> <span class="muted">${credential.access()}</span></li>
-        @endfor
-      </ul>
+      <p><strong>These credentials keep working</strong> if you remove the account, change its role or reset its password. Either ${name} may have created them, directly or with an API token, or they are tokens of the account's teams and namespaces. After you remove the account or a role, the console shows the final list. Revoke those that ${name} may still hold.</p>
+      @template.part.credentials(credentials = model.issued())
     @endif
     <p class="small">Nodes, accounts and Kubernetes rules that ${name} added also keep working. Look for them in <a href="/events">Events</a>.</p>
     <form method="post" action="/accounts/${name}/remove">

@@ -5,9 +5,7 @@
 <section class="card narrow">
     <h2>Signed in as</h2>
     <p class="wrap"><strong>${model.user()}</strong>, <span data-testid="access">${model.access()}</span></p>
-    @if(model.canManageAccounts())
-        <p>You can manage <a href="/accounts">accounts</a> and <a href="/api-tokens">API tokens</a>.</p>
-    @endif
+    <p>To use the command line, download an <code>admin.json</code> under <a href="/api-tokens">Tokens</a>.</p>
 </section>
 @if(model.hasPassword())
 <section class="card narrow">
@@ -23,7 +21,7 @@
         @template.part.newpassword()
         <button class="button primary" type="submit">Change password</button>
     </form>
-    <p class="small">Changing your password signs you out of your other sessions.</p>
+    <p class="small">Changing your password signs you out of your other sessions, and revokes your personal tokens.</p>
 </section>
 @endif
 </div>

@@ -1,54 +1,100 @@
 @import io.rollcall.server.admin.accounts.TokensModel
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.viewer.Role
 @param TokensModel model
+!{var isCentral = model.roles().canManageAccounts();}
+!{var teams = model.roles().teamsWith(Role.ADMINISTRATOR);}
 <div class="page">
 <h1>API tokens</h1>
+@if(!model.submitted().refusal().isEmpty())
+    <p class="refusal" role="alert">${model.submitted().refusal()}</p>
+@endif
 @if(model.issued() != null)
-    @template.part.issued(issued = model.issued(), title = "API token", note = "Send it as 'Authorization: Bearer …' in requests to /api/v1/. For the rollcall command, replace the token in a copy of admin.json with it.")
+    !{var secret = model.issued().token().secret();}
+    !{var file = model.issued().file();}
+    <section class="card issued" data-testid="issued">
+        <h2>API token ${model.issued().token().name()}</h2>
+        <p>Download the file or copy the secret now. Neither will be shown again.</p>
+        <div><a class="button primary" download="admin.json" href="${file.dataUrl(secret)}">Download admin.json</a></div>
+        <p>Pass the file to <code>rollcall</code> with <code>--admin</code>, or make it the default:</p>
+        @template.part.command(text = "chmod 600 admin.json && mkdir -p ~/.config/rollcall && mv -i admin.json ~/.config/rollcall/")
+        @if(file.ca() == null)
+            <p class="small">The gateway has no <code>tls-ca</code>, so <code>rollcall</code> verifies it with Java's trust store. If the gateway has a private CA, put that certificate into the file's field <code>ca</code>.</p>
+        @elseif(model.issued().mayHaveProxy())
+            <p class="small">If a proxy serves ${file.url()} with its own certificate, <a download="admin.json" href="${file.withoutCa().dataUrl(secret)}">download the file without the gateway's CA</a> instead.</p>
+        @endif
+        <p>Other programs, such as Prometheus, send this secret as a bearer token:</p>
+        <p class="secret wrap"><code data-testid="secret">${secret}</code></p>
+    </section>
 @endif
 <div class="split">
-    <section class="card" aria-labelledby="h-tokens">
-        <h2 id="h-tokens">Tokens for /api/v1/</h2>
-        @if(model.tokens().isEmpty())
-            <p class="muted">No API tokens.</p>
-        @else
-        <table class="table stack">
-            <thead><tr><th scope="col">Name</th><th scope="col">Access</th><th scope="col">Expires</th><th scope="col">Created by</th><th scope="col"><span class="sr">Revoke</span></th></tr></thead>
-            <tbody>
-            @for(var token : model.tokens())
-                <tr data-token="${token.name()}">
-                    <th scope="row" class="wrap">${token.name()}</th>
-                    <td data-label="Access" class="wrap">${token.access().describe()}</td>
-                    <td data-label="Expires"><time datetime="${token.end().toString()}">${Formats.timestamp(token.end())}</time>@if(token.isExpired(model.now())) <span class="tag">expired</span>@elseif(token.expiresSoon(model.now())) <span class="tag">expires soon</span>@endif</td>
-                    <td data-label="Created by" class="wrap">${token.createdBy()}</td>
-                    <td>
-                        <form method="post" action="/api-tokens/${token.name()}/revoke">
-                            <input type="hidden" name="csrf" value="${model.csrf()}">
-                            <input type="hidden" name="version" value="${token.version()}">
-                            <button class="button" type="submit">Revoke<span class="sr"> ${token.name()}</span></button>
-                        </form>
-                    </td>
-                </tr>
-            @endfor
-            </tbody>
-        </table>
-        @endif
+    <section class="card" aria-labelledby="h-own">
+        <h2 id="h-own">Your personal tokens</h2>
+        @template.part.tokenlist(model = model, tokens = model.own())
     </section>
-    <section class="card" aria-labelledby="h-create">
-        <h2 id="h-create">Create a token</h2>
-        @if(!model.refusal().isEmpty())
-            <p class="refusal" role="alert">${model.refusal()}</p>
-        @endif
-        <form class="form" method="post" action="/api-tokens">
-            <input type="hidden" name="csrf" value="${model.csrf()}">
-            <label for="token">Token name</label>
-            <input id="token" name="token" value="${model.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
-            @template.part.access(access = model.access())
-            <label for="lifetime">Lifetime (1d to 366d)</label>
-            <input id="lifetime" name="lifetime" value="${model.lifetime()}" maxlength="12" required>
-            <button class="button primary" type="submit">Create token</button>
+    <section class="card" aria-labelledby="h-personal">
+        <h2 id="h-personal">Use the command line</h2>
+        !{var personal = model.form("/api-tokens/personal");}
+        <form class="form" method="post" action="/api-tokens/personal">
+            <input type="hidden" name="csrf" value="${model.user().csrf()}">
+            <label for="personal-token">Name, such as laptop</label>
+            <input id="personal-token" name="token" value="${personal.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
+            @if(model.personalEnd().isEmpty())
+                <label for="personal-lifetime">Lifetime (1d to 366d)</label>
+                <input id="personal-lifetime" name="lifetime" value="${personal.lifetime()}" maxlength="12" required>
+            @endif
+            <button class="button primary" type="submit">Create admin.json</button>
         </form>
+        @if(model.personalEnd().isPresent())
+            <p class="small">The token has the roles of your sign-in, and expires 12 hours after that sign-in, @template.part.when(time = model.personalEnd().get(), now = model.now()).</p>
+        @else
+            <p class="small">The token always has your current roles. It stops working when your password changes or your account is removed.</p>
+        @endif
     </section>
 </div>
-<p class="foot">A revoked token stops working immediately, but the accounts, tokens and identities that were created with it keep their access. To manage users, see <a href="/accounts">Accounts</a>.</p>
+@if(isCentral || !teams.isEmpty())
+!{var path = isCentral ? "/api-tokens" : "/api-tokens/team";}
+!{var form = model.form(path);}
+<div class="split">
+    <section class="card" aria-labelledby="h-tokens">
+        <h2 id="h-tokens">Tokens for automation</h2>
+        @template.part.tokenlist(model = model, tokens = model.forAutomation())
+    </section>
+    <section class="card" aria-labelledby="h-create">
+        <h2 id="h-create">Create a token for automation</h2>
+        <form class="form" method="post" action="${path}">
+            <input type="hidden" name="csrf" value="${model.user().csrf()}">
+            <label for="token">Token name</label>
+            <input id="token" name="token" value="${form.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
+            @if(isCentral)
+                @template.part.access(access = form.access())
+            @else
+                !{var row = form.access().rows().get(0);}
+                <label for="teams">Team</label>
+                <select id="teams" name="teams">
+                    @for(var team : teams)<option value="${team}" selected="${team.equals(row.teams())}">${team}</option>@endfor
+                </select>
+                <label for="role">Role</label>
+                <select id="role" name="role">
+                    @for(var role : Role.values())<option value="${role.label()}" selected="${role.label().equals(row.role())}">${role.label()}</option>@endfor
+                </select>
+            @endif
+            <label for="lifetime">Lifetime (1d to 366d)</label>
+            <input id="lifetime" name="lifetime" value="${form.lifetime()}" maxlength="12" required>
+            <button class="button primary" type="submit">Create token</button>
+        </form>
+        @if(isCentral)
+            <p class="small">A token whose only role is in one team belongs to that team. Any other token belongs to the gateway. Both outlast your account.</p>
+        @else
+            <p class="small">The token has this role in all of the team's namespaces. It belongs to the team, and keeps working if you leave.</p>
+        @endif
+    </section>
+</div>
+@endif
+@if(!model.ofOtherUsers().isEmpty())
+<section class="card" aria-labelledby="h-others">
+    <h2 id="h-others">Personal tokens of other users</h2>
+    @template.part.tokenlist(model = model, tokens = model.ofOtherUsers())
+</section>
+@endif
+<p class="foot">The last use is updated at most once an hour. A revoked token stops working immediately, but the credentials that were created with it keep their access.</p>
 </div>

@@ -22,6 +22,8 @@ import io.rollcall.server.admin.accounts.ConfiguredToken;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.accounts.ResetRequest;
 import io.rollcall.server.admin.accounts.TokenOperations;
+import io.rollcall.server.admin.accounts.TokenOwners;
+import io.rollcall.server.admin.accounts.TokenUses;
 import io.rollcall.server.admin.accounts.TokensPage;
 import io.rollcall.server.admin.actions.ActionPage;
 import io.rollcall.server.admin.actions.ActionPages;
@@ -183,17 +185,15 @@ public final class AdminConsole implements AutoCloseable {
                 store, settings.get(Setting.DATA_DIR), https.host(), InitialPassword.of(settings), tenants, random, clock);
         reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
         reset.poll();
-        tokens = new ApiTokens(store, random, clock);
+        String oidcVersion = provider.map(OidcSettings::version).orElse("");
+        RecordStore failFast = new FailFastStore(store, freshness);
+        TokenOwners owners =
+                new TokenOwners(accounts, oidcVersion, facades.forRoles(RoleBindings.NONE)::withoutDeletedTeams);
+        tokens = new ApiTokens(store, owners, new TokenUses(failFast), random, clock);
         importToken(settings);
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, facades, freshness, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
-        sessions = new Sessions(
-                new FailFastStore(store, freshness),
-                accounts,
-                provider.map(OidcSettings::version).orElse(""),
-                tenants,
-                random,
-                clock);
+        sessions = new Sessions(failFast, accounts, oidcVersion, random, clock);
         ConsoleOrigin origin = new ConsoleOrigin(settings.get(Setting.CONSOLE_URL));
         Optional<AttemptCookies> attempts =
                 provider.isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
@@ -201,8 +201,8 @@ public final class AdminConsole implements AutoCloseable {
         Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);
-        AccountOperations accountOperations = new AccountOperations(accounts, actions);
-        TokenOperations tokenOperations = new TokenOperations(tokens, actions);
+        AccountOperations accountOperations = new AccountOperations(accounts, tokens, actions, clock);
+        TokenOperations tokenOperations = new TokenOperations(tokens, sessions, actions, clock);
         ActionPage action = new ActionPage(pages, actions);
 
         ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints, tenants);
@@ -227,8 +227,8 @@ public final class AdminConsole implements AutoCloseable {
                     .ifPresent(page -> page.register(config.routes));
             new AccountPage(accounts, sessions, FailureCounter.forPasswords(ticker), pages, audit, actions)
                     .register(config.routes);
-            new AccountsPage(accountOperations, tokens, pages, clock).register(config.routes);
-            new TokensPage(tokenOperations, pages, clock).register(config.routes);
+            new AccountsPage(accountOperations, pages, clock).register(config.routes);
+            new TokensPage(tokenOperations, pages, settings, clock).register(config.routes);
             new OverviewPage(pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);
             new SearchPage().register(config.routes);
@@ -354,7 +354,7 @@ public final class AdminConsole implements AutoCloseable {
      * Always true for an OIDC user, whose roles are stored only in the user's session.
      */
     public boolean mayOperate(String user, String namespace) {
-        return Sessions.isOidcUser(user)
+        return (Sessions.isOidcUser(user) && !CallerNames.isOwnedToken(user))
                 || accounts.find(user)
                         .map(Account::access)
                         .or(() -> tokens.accessOf(user))
@@ -369,8 +369,9 @@ public final class AdminConsole implements AutoCloseable {
      */
     public void removeRoles(String namespace, List<RecordStore.Change> conditions) throws IOException {
         accounts.removeRoles(namespace, conditions);
-        tokens.removeRoles(namespace, conditions);
+        // The sessions end first, because an OIDC user could otherwise still copy the role into a new token.
         sessions.endAllIn(namespace, conditions);
+        tokens.removeRoles(namespace, conditions);
     }
 
     /** Closes all event streams and stops listening. Idempotent. */

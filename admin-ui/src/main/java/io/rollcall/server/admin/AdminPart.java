@@ -204,10 +204,11 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         base.watchdog().watch(console.broadcaster().threadHeartbeat());
     }
 
-    /** Raises or clears the alarm about tokens that will soon expire. Never blocks. */
+    /** Raises or clears the alarm about gateway tokens that will soon expire. Tenants renew theirs. Never blocks. */
     private static void reportExpiry(ApiTokens tokens, Alarms alarms) {
-        Optional<ApiToken> next =
-                tokens.all().stream().filter(tokens::expiresSoon).min(Comparator.comparing(ApiToken::end));
+        Optional<ApiToken> next = tokens.list(token -> token.owner().isGateway() && tokens.expiresSoon(token)).stream()
+                .map(ApiTokens.Listed::token)
+                .min(Comparator.comparing(ApiToken::end));
         alarms.raiseIf(
                 next.isPresent(),
                 Alarm.AlarmType.API_TOKENS,

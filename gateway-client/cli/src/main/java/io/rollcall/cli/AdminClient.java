@@ -50,7 +50,7 @@ final class AdminClient {
     private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
 
     private static final String REPLACE_TOKEN =
-            "run 'rollcall-gateway reset-admin-token' at the gateway, or get a new file from an administrator";
+            "run 'rollcall-gateway reset-admin-token' at the gateway, or download a new file under Tokens in the console";
 
     /** Waits before the next attempt to connect. */
     interface Pause {

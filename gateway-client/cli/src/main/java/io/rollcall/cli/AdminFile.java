@@ -76,7 +76,8 @@ record AdminFile(
                 ExitCode.CREDENTIALS,
                 "no administrator credentials in "
                         + paths.stream().map(Path::toString).collect(Collectors.joining(" or "))
-                        + "; pass the admin.json that 'rollcall-gateway init' wrote with --admin, or run"
+                        + "; pass the admin.json that 'rollcall-gateway init' wrote with --admin, download your own"
+                        + " under Tokens in the console, or run"
                         + " 'rollcall-gateway reset-admin-token' on the gateway's host. On a node, 'status' and"
                         + " 'node list' take --credentials DIR instead of a namespace");
     }

@@ -127,9 +127,11 @@ final class ApiTokenCommand {
         void run(AdminClient api) {
             printList(
                     api.get("/api-tokens").path("api_tokens"),
-                    List.of("NAME", "EXPIRES", "ACCESS"),
+                    List.of("NAME", "OWNER", "LAST USE", "EXPIRES", "ACCESS"),
                     token -> List.of(
                             text(token, "name"),
+                            text(token, "owner"),
+                            time(token, "last_used_at"),
                             time(token, "expires_at"),
                             roles(token).entrySet().stream()
                                     .map(Object::toString)
@@ -142,6 +144,12 @@ final class ApiTokenCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name = "";
 
+        @Option(
+                names = "--owner",
+                paramLabel = "OWNER",
+                description = "Owner of a personal or team token, such as anna or team/ml. Default: the gateway.")
+        private String owner = "";
+
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
@@ -150,11 +158,11 @@ final class ApiTokenCommand {
             String path = "/api-tokens/" + NamespacedCommand.segment(name) + "/revoke";
             confirmation.require(
                     output,
-                    "Revoke the API token " + name + "?",
+                    "Revoke the API token " + name + (owner.isEmpty() ? "" : " of " + owner) + "?",
                     List.of(
                             "Every program and every admin.json that uses this token stops working immediately. This cannot be undone.",
                             "The accounts, tokens and identities that were created with it keep their access."));
-            api.send("POST", path, Map.of());
+            api.send("POST", path, Map.of("owner", owner));
             output.print(Map.of("name", name, "revoked", true), "API token " + name + " revoked");
         }
     }

@@ -11,6 +11,7 @@ import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.store.records.RecordStore.Change;
+import java.time.Clock;
 import java.util.List;
 
 /**
@@ -18,7 +19,7 @@ import java.util.List;
  * {@link AuditedActions#requireAccountManager}, because even a "name already exists" error reveals another tenant's
  * users.
  */
-public record AccountOperations(Accounts accounts, AuditedActions actions) {
+public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActions actions, Clock clock) {
 
     /** Returns an account. Responds with 404 if it does not exist. */
     public Account existing(String name) {
@@ -33,6 +34,7 @@ public record AccountOperations(Accounts accounts, AuditedActions actions) {
      * @throws IllegalArgumentException if the name is invalid or taken; the message is meant for the user
      */
     public IssuedSecret add(Context ctx, String name, RoleBindings access) {
+        actions.requireMayGrantAccess(ctx);
         if (!Accounts.isValidName(name)) {
             throw new IllegalArgumentException(
                     "A user name must have 1 to 64 characters (letters, digits and . _ @ + -)"
@@ -43,7 +45,14 @@ public record AccountOperations(Accounts accounts, AuditedActions actions) {
         return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, conditions(ctx))));
     }
 
-    public void changeAccess(Context ctx, Account account, RoleBindings access) {
+    /** Returns the credentials that a user may still hold if the account keeps only the given roles. */
+    List<IssuedCredential> credentials(Context ctx, Account account, RoleBindings remaining) {
+        return IssuedCredential.of(account, remaining, tokens.all(), Viewer.of(ctx).facade(), clock.instant());
+    }
+
+    /** Replaces the account's roles, and returns its {@link #credentials}. */
+    public List<IssuedCredential> changeAccess(Context ctx, Account account, RoleBindings access) {
+        actions.requireMayGrantAccess(ctx);
         if (!access.canManageAccounts()) {
             requireAnotherManager(account);
         }
@@ -53,22 +62,26 @@ public record AccountOperations(Accounts accounts, AuditedActions actions) {
             accounts.setAccess(account, access, conditions(ctx));
             return access;
         });
+        return credentials(ctx, account, access);
     }
 
     /** Gives the account a new one-time password. */
     public IssuedSecret resetPassword(Context ctx, Account account) {
+        actions.requireMayGrantAccess(ctx);
         UserAction action = AccountChange.RESET_PASSWORD.action(
                 account.name() + ": " + account.access().describe());
         return new IssuedSecret(
                 account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, conditions(ctx))));
     }
 
-    public void remove(Context ctx, Account account) {
+    /** Removes the account, and returns its {@link #credentials}. */
+    public List<IssuedCredential> remove(Context ctx, Account account) {
         requireAnotherManager(account);
         actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {
             accounts.remove(account, conditions(ctx));
             return account;
         });
+        return credentials(ctx, account, RoleBindings.NONE);
     }
 
     private void requireAnotherManager(Account account) {

@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A user who administers only some namespaces cannot open the page, because even a "name already exists" error would
  * reveal another tenant's users.
  */
-public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages pages, Clock clock) {
+public record AccountsPage(AccountOperations operations, Pages pages, Clock clock) {
 
     private static final String PATH = "/accounts";
     private static final String ACCOUNT_PATH = PATH + "/{user}";
+
+    /** The view model of the page that follows the removal of an account or a role. */
+    public record Reduced(String title, String user, List<IssuedCredential> credentials) {}
 
     public void register(RoutesConfig routes) {
         routes.before(PATH, operations.actions()::requireAccountManager);
@@ -60,8 +63,8 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
         Account account = editedAccount(ctx);
         AccessFields fields = AccessFields.from(ctx);
         try {
-            operations.changeAccess(ctx, account, fields.toAccess(Viewer.of(ctx).facade()));
-            ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+            RoleBindings access = fields.toAccess(Viewer.of(ctx).facade());
+            showReduced(ctx, "Changed the roles of ", account, operations.changeAccess(ctx, account, access));
         } catch (IllegalArgumentException e) {
             showAccount(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), account, fields, String.valueOf(e.getMessage()));
         }
@@ -72,8 +75,17 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
     }
 
     private void remove(Context ctx) {
-        operations.remove(ctx, editedAccount(ctx));
-        ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+        Account account = editedAccount(ctx);
+        showReduced(ctx, "Removed ", account, operations.remove(ctx, account));
+    }
+
+    private void showReduced(Context ctx, String outcome, Account account, List<IssuedCredential> credentials) {
+        if (credentials.isEmpty()) {
+            ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+        } else {
+            Reduced model = new Reduced(outcome + account.name(), account.name(), credentials);
+            pages.renderStatic(ctx, model.title(), "users", "account-reduced.jte", model);
+        }
     }
 
     private Account editedAccount(Context ctx) {
@@ -92,6 +104,7 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
         pages.renderStatic(
                 ctx,
                 "Accounts",
+                "users",
                 new ApiEquivalent("/api/v1/accounts"),
                 "accounts.jte",
                 new AccountsModel(
@@ -108,11 +121,11 @@ public record AccountsPage(AccountOperations operations, ApiTokens tokens, Pages
     private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
         boolean isLastManager = operations.accounts().isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        List<IssuedCredential> issued =
-                IssuedCredential.of(account.name(), tokens.all(), Viewer.of(ctx).facade(), clock.instant());
+        List<IssuedCredential> issued = operations.credentials(ctx, account, RoleBindings.NONE);
         pages.renderStatic(
                 ctx,
                 account.name(),
+                "users",
                 "account-edit.jte",
                 new AccountModel(csrf, account, isLastManager, issued, access, refusal));
     }

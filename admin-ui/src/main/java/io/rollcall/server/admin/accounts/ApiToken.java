@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.accounts;
 
 import io.rollcall.server.access.cert.Lifetime;
+import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.time.Instant;
 
@@ -8,11 +9,13 @@ import java.time.Instant;
  * An API token, which gives a program access to {@code /api/v1}. The token's secret is not stored. This record is
  * stored as JSON, so renaming a component changes the stored format.
  *
- * @param name the name that identifies the token in the audit log, which is unique among unexpired tokens
+ * @param name a name that is unique among the owner's tokens
+ * @param access the token's roles. An account's token stores none, and {@link ApiTokens} adds the account's.
  * @param createdBy the user who created the token
  * @param end the time at which the token expires
  */
-public record ApiToken(String name, RoleBindings access, String createdBy, Instant createdAt, Instant end) {
+public record ApiToken(
+        String name, TokenOwner owner, RoleBindings access, String createdBy, Instant createdAt, Instant end) {
     static final String USER_PREFIX = "token/";
 
     /** Returns a value that distinguishes this token from earlier and later tokens with the same name. */
@@ -22,7 +25,16 @@ public record ApiToken(String name, RoleBindings access, String createdBy, Insta
 
     /** Returns the name that stands for the token where a user's name is expected. */
     public String userName() {
-        return USER_PREFIX + name;
+        return owner.isGateway() ? USER_PREFIX + name : qualifiedName();
+    }
+
+    /** Returns the name, preceded by that of the user or team that owns the token. */
+    public String qualifiedName() {
+        return owner.isGateway() ? name : CallerNames.ofToken(owner.name(), name);
+    }
+
+    ApiToken withAccess(RoleBindings other) {
+        return new ApiToken(name, owner, other, createdBy, createdAt, end);
     }
 
     /** Returns whether the token is still valid, but {@linkplain Lifetime#isRenewalOverdue should be replaced}. */

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.accounts;
 
-import io.rollcall.server.admin.viewer.Actor;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.store.records.RecordStore;
@@ -8,6 +9,8 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.state.Conflicts;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -19,13 +22,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Stores API tokens, keyed by the SHA-256 hashes of their secrets. Expired tokens remain listed for at least 30 days,
- * unless a new token takes their name. Thread-safe.
+ * Stores API tokens, keyed by the SHA-256 hashes of their secrets. All queries return tokens with their current roles,
+ * and omit those that have ended with their {@link TokenOwner}. Expired tokens remain listed for 30 days, unless a new
+ * token needs their name or their place. Thread-safe.
  *
  * <pre>
- *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 hash ─▶ stored record (name, roles, expiry time)
+ *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 hash ─▶ stored record (name, owner, roles, expiry time)
  * </pre>
  */
 public final class ApiTokens {
@@ -35,14 +42,32 @@ public final class ApiTokens {
 
     private static final Duration EXPIRED_RETENTION = Duration.ofDays(30);
 
+    /** Applies to each user and each team, because tenants create these tokens themselves (I4). */
+    private static final int MAX_PER_OWNER = 20;
+
+    /** Each creation removes up to this many old records, which bounds both its work and the number of records. */
+    private static final int MAX_COLLECTED = 10;
+
     private final RecordStore store;
+    private final TokenOwners owners;
+    private final TokenUses uses;
     private final StoredRecords<ApiToken> tokens;
     private final SecureRandom random;
     private final Clock clock;
 
+    /**
+     * A token in a list.
+     *
+     * @param lastUse up to an hour before the token's latest request, or empty if it has sent none
+     */
+    public record Listed(String key, ApiToken token, Optional<Instant> lastUse) {}
+
     /** @throws IOException if the store is unreadable or corrupt */
-    public ApiTokens(RecordStore store, SecureRandom random, Clock clock) throws IOException {
+    public ApiTokens(RecordStore store, TokenOwners owners, TokenUses uses, SecureRandom random, Clock clock)
+            throws IOException {
         this.store = store;
+        this.owners = owners;
+        this.uses = uses;
         this.tokens = new StoredRecords<>(store, Kind.API_TOKEN, ApiToken.class);
         this.random = random;
         this.clock = clock;
@@ -52,69 +77,159 @@ public final class ApiTokens {
         return PREFIX + Secrets.generate(random);
     }
 
-    /** Looks up a token by its secret. Returns empty if the token is unknown or has expired. */
-    public Optional<ApiToken> find(String token) {
-        return tokens.get(Secrets.fingerprint(token)).filter(found -> !found.isExpired(clock.instant()));
+    /** Looks up a token by its secret. Returns empty if the token is unknown, has expired or has ended. */
+    public Optional<ApiToken> find(String secret) {
+        return tokens.get(Secrets.fingerprint(secret)).flatMap(this::ifValid);
     }
 
-    /** Returns the write conditions that hold until the token with this secret is removed. */
-    public List<Change> conditions(String token) {
-        return List.of(tokens.condition(Secrets.fingerprint(token), stored -> true));
+    private Optional<ApiToken> ifValid(ApiToken stored) {
+        return owners.current(stored).filter(token -> !token.isExpired(clock.instant()));
+    }
+
+    /** Records that a valid token was used. Blocks on the store at most once an hour for each token. */
+    public void recordUse(String secret) {
+        String key = Secrets.fingerprint(secret);
+        uses.record(key, clock.instant(), tokens.condition(key, stored -> true));
+    }
+
+    /**
+     * Returns the write conditions that hold until the token with this secret is removed, or its account changes. Call
+     * this before {@link #find}, so that the conditions cannot be newer than the roles.
+     */
+    public List<Change> conditions(String secret) {
+        String key = Secrets.fingerprint(secret);
+        List<Change> conditions = new ArrayList<>(List.of(tokens.condition(key, stored -> true)));
+        tokens.get(key).ifPresent(stored -> conditions.addAll(owners.conditions(stored.owner())));
+        return conditions;
     }
 
     /** Returns the roles of the unexpired token that has this {@linkplain ApiToken#userName user name}. */
     public Optional<RoleBindings> accessOf(String user) {
-        return all().stream()
-                .filter(token -> token.userName().equals(user) && !token.isExpired(clock.instant()))
+        return tokens.all().stream()
+                .filter(token -> token.userName().equals(user))
+                .flatMap(token -> ifValid(token).stream())
                 .map(ApiToken::access)
                 .findFirst();
     }
 
-    /** Returns all tokens, sorted by name. */
+    /** Returns all tokens, sorted by owner and name. */
     public List<ApiToken> all() {
-        return tokens.all().stream()
-                .sorted(Comparator.comparing(ApiToken::name))
-                .toList();
+        return list(token -> true).stream().map(Listed::token).toList();
+    }
+
+    /** Returns the tokens whose stored form passes the filter, sorted by owner and name. */
+    public List<Listed> list(Predicate<ApiToken> filter) {
+        List<Listed> found = new ArrayList<>();
+        tokens.matching(filter.and(token -> !isPastRetention(token))).forEach((key, stored) -> owners.current(stored)
+                .ifPresent(token -> found.add(new Listed(key, token, uses.last(key)))));
+        found.sort(Comparator.comparing((Listed listed) -> listed.token().owner().name())
+                .thenComparing(listed -> listed.token().name()));
+        return found;
+    }
+
+    /** An OIDC user needs a new token every day, so an expired one is no news. */
+    private boolean isPastRetention(ApiToken token) {
+        boolean isOidc = token.owner().type() == TokenOwner.Type.OIDC_USER;
+        return token.isExpired(clock.instant().minus(isOidc ? Duration.ZERO : EXPIRED_RETENTION));
     }
 
     public boolean expiresSoon(ApiToken token) {
         return token.expiresSoon(clock.instant());
     }
 
-    /** Returns the tokens with this name. */
-    List<ApiToken> named(String name) {
-        return tokens.all().stream().filter(token -> token.name().equals(name)).toList();
-    }
-
-    /** Returns whether a token with this name exists and has not expired. */
-    public boolean isTaken(String name) {
-        return named(name).stream().anyMatch(token -> !token.isExpired(clock.instant()));
+    /** Refuses a new token whose name is taken, or whose owner has too many. Reads only the cache. */
+    void requireRoom(ApiToken token) throws ChangeRefusedException {
+        List<ApiToken> valid = sameIndex(token).values().stream()
+                .filter(old -> !hasEnded(old, token))
+                .toList();
+        if (valid.stream().anyMatch(old -> old.name().equals(token.name()))) {
+            throw new ChangeRefusedException(
+                    "already_exists",
+                    "a token named " + token.name() + " already exists; revoke it, or choose another name");
+        }
+        if (valid.size() >= MAX_PER_OWNER) {
+            throw new ChangeRefusedException(
+                    token.owner().displayName() + " already has " + MAX_PER_OWNER + " tokens; revoke one first");
+        }
     }
 
     /**
-     * Creates a token, and removes any expired token with the same name.
+     * Stores a new token.
      *
      * @return the token's secret, which cannot be retrieved later
-     * @throws WriteConflictException if the name is taken, or the creator's account has changed
+     * @throws ChangeRefusedException see {@link #requireRoom}
+     * @throws WriteConflictException if one of the conditions fails
      */
-    String create(String name, RoleBindings access, Duration lifetime, Actor creator) throws IOException {
-        Instant now = clock.instant();
-        removeWhere(old -> old.isExpired(old.name().equals(name) ? now : now.minus(EXPIRED_RETENTION)), creator);
-        if (isTaken(name)) {
-            throw new WriteConflictException();
+    String create(ApiToken token, List<Change> conditions) throws IOException, ChangeRefusedException {
+        for (String old : Iterables.limit(tokens.matching(this::isPastRetention).keySet(), MAX_COLLECTED)) {
+            remove(old, conditions);
         }
         String secret = generateSecret(random);
         String key = Secrets.fingerprint(secret);
-        // Tokens are not keyed by name, so a separate record prevents two gateways from both using a name. The name is
-        // free if the token that last had it no longer exists.
-        List<Change> others = new ArrayList<>(creator.conditions());
-        String previousKey = store.get(Kind.API_TOKEN_NAME, name);
-        others.add(new Change(Kind.API_TOKEN_NAME, name, previousKey, key));
-        if (previousKey != null) {
-            others.add(Change.check(Kind.API_TOKEN, previousKey, null));
+        return Conflicts.retry(() -> {
+            Index index = makeRoom(token, conditions);
+            requireRoom(token);
+            List<Change> others = new ArrayList<>(conditions);
+            others.add(index.replacedBy(
+                    Stream.concat(index.keys().filter(old -> tokens.get(old).isPresent()), Stream.of(key))));
+            tokens.replace(key, null, token, others);
+            return secret;
+        });
+    }
+
+    /** Removes the ended tokens that are in the way, and returns an index whose tokens are all in the cache. */
+    private Index makeRoom(ApiToken token, List<Change> conditions) throws IOException {
+        Index index = readIndex(token);
+        for (String key : index.keys().toList()) {
+            tokens.refresh(key);
         }
-        tokens.replace(key, null, new ApiToken(name, access, creator.user(), now, now.plus(lifetime)), others);
-        return secret;
+        Map<String, ApiToken> existing = sameIndex(token);
+        for (Map.Entry<String, ApiToken> old : existing.entrySet()) {
+            if (hasEnded(old.getValue(), token)
+                    && (existing.size() >= MAX_PER_OWNER || old.getValue().name().equals(token.name()))) {
+                remove(old.getKey(), conditions);
+                return makeRoom(token, conditions);
+            }
+        }
+        return index;
+    }
+
+    /** Compares with the newer token's owner, which its write conditions confirm, because the cache may be behind. */
+    private static boolean hasEnded(ApiToken old, ApiToken newer) {
+        return old.isExpired(newer.createdAt()) || !old.owner().version().equals(newer.owner().version());
+    }
+
+    private Map<String, ApiToken> sameIndex(ApiToken token) {
+        String name = Index.nameOf(token);
+        return tokens.matching(other -> Index.nameOf(other).equals(name));
+    }
+
+    private Index readIndex(ApiToken token) throws IOException {
+        String name = Index.nameOf(token);
+        return new Index(name, store.get(Kind.API_TOKEN_NAME, name));
+    }
+
+    /**
+     * Lists the keys of one user's or team's tokens. Each creation changes this record, so two gateways cannot both take
+     * a name or the last place. The gateway's own tokens have no maximum, so each of their names has its own index.
+     */
+    private record Index(String name, @Nullable String value) {
+        static String nameOf(ApiToken token) {
+            return switch (token.owner().type()) {
+                case GATEWAY -> token.name();
+                case TEAM -> "team/" + token.owner().version();
+                case ACCOUNT, OIDC_USER -> "user/" + Secrets.fingerprint(token.owner().name());
+            };
+        }
+
+        Stream<String> keys() {
+            return Stream.ofNullable(value).flatMap(Splitter.on(' ')::splitToStream);
+        }
+
+        Change replacedBy(Stream<String> keys) {
+            String joined = keys.collect(Collectors.joining(" "));
+            return new Change(Kind.API_TOKEN_NAME, name, value, joined.isEmpty() ? null : joined);
+        }
     }
 
     /** Returns whether any gateway has ever imported this token, even if the token has since been removed. */
@@ -137,15 +252,29 @@ public final class ApiTokens {
         List<Change> others = new ArrayList<>(List.of(imported));
         for (Map.Entry<String, ApiToken> old : replaced.entrySet()) {
             others.add(tokens.change(old.getKey(), old.getValue(), null));
+            others.add(uses.removal(old.getKey()));
         }
         tokens.replace(fingerprint, existing, existing == null ? token : existing, others);
         for (String key : replaced.keySet()) {
             tokens.refresh(key);
+            uses.forget(key);
         }
     }
 
-    void remove(ApiToken token, Actor actor) throws IOException {
-        removeWhere(token::equals, actor);
+    /** Removes a token together with its last use and its entry in the index, unless it is already gone. */
+    void remove(String key, List<Change> conditions) throws IOException {
+        Conflicts.retry(() -> {
+            ApiToken token = tokens.refresh(key).orElse(null);
+            if (token != null) {
+                Index index = readIndex(token);
+                List<Change> others = new ArrayList<>(conditions);
+                others.add(index.replacedBy(index.keys().filter(other -> !other.equals(key))));
+                others.add(uses.removal(key));
+                tokens.replace(key, token, null, others);
+                uses.forget(key);
+            }
+            return key;
+        });
     }
 
     /** Removes every token's role in a deleted namespace. */
@@ -153,20 +282,7 @@ public final class ApiTokens {
         for (Map.Entry<String, ApiToken> stored :
                 tokens.matching(token -> token.access().hasRoleIn(namespace)).entrySet()) {
             ApiToken token = stored.getValue();
-            ApiToken reduced = new ApiToken(
-                    token.name(), token.access().without(namespace), token.createdBy(), token.createdAt(), token.end());
-            tokens.replace(stored.getKey(), token, reduced, conditions);
-        }
-    }
-
-    private void removeWhere(Predicate<ApiToken> filter, Actor actor) throws IOException {
-        for (Map.Entry<String, ApiToken> token : tokens.matching(filter).entrySet()) {
-            String name = token.getValue().name();
-            List<Change> others = new ArrayList<>(actor.conditions());
-            if (token.getKey().equals(store.get(Kind.API_TOKEN_NAME, name))) {
-                others.add(new Change(Kind.API_TOKEN_NAME, name, token.getKey(), null));
-            }
-            tokens.replace(token.getKey(), token.getValue(), null, others);
+            tokens.replace(stored.getKey(), token, token.withAccess(token.access().without(namespace)), conditions);
         }
     }
 }

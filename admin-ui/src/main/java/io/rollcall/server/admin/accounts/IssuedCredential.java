@@ -1,8 +1,10 @@
 package io.rollcall.server.admin.accounts;
 
+import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import java.time.Instant;
@@ -13,39 +15,65 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A credential that a user has issued, and that keeps working if the user's account is changed or removed.
+ * A credential that a user may hold, and that keeps working if the user's account is changed or removed.
  *
  * @param access what the credential permits
  * @param revokePath the page on which the credential can be revoked
  */
-public record IssuedCredential(String name, String access, String revokePath) {
+public record IssuedCredential(String name, String access, String createdBy, String revokePath) {
     /**
      * Returns the valid credentials that the user has issued, directly or through API tokens. That includes everything
      * from a removed API token, whose creator is no longer known. Nodes are omitted, because a single join token can
      * enroll a whole cluster. Each credential precedes the API token that issued it.
+     *
+     * <p>The result also has the API tokens and join tokens of the teams and namespaces in which the user loses a role,
+     * because colleagues share those. It has no personal tokens, which follow their accounts.
+     *
+     * @param remaining the roles that the account keeps; if it loses none, the result is empty
      */
-    static List<IssuedCredential> of(String user, List<ApiToken> apiTokens, AdminFacade gateway, Instant now) {
+    static List<IssuedCredential> of(
+            Account account, RoleBindings remaining, List<ApiToken> apiTokens, AdminFacade gateway, Instant now) {
+        String user = account.name();
+        RoleBindings lost = gateway.resolve(account.access()).minus(gateway.resolve(remaining));
+        if (lost.equals(RoleBindings.NONE) && !remaining.equals(RoleBindings.NONE)) {
+            return List.of();
+        }
         Map<String, String> creators = new HashMap<>();
         apiTokens.forEach(token -> creators.put(token.userName(), token.createdBy()));
         List<IssuedCredential> all = new ArrayList<>();
         for (NamespaceSummary namespace : gateway.namespaces()) {
             gateway.enrollment().joinTokens(namespace.name()).stream()
-                    .filter(token -> mayBe(user, token.createdBy(), creators))
+                    .filter(token -> lost.canView(namespace.name()) || mayBe(user, token.createdBy(), creators))
                     .filter(token -> token.state(now) == JoinTokenRecord.State.USABLE)
                     .forEach(token -> all.add(of(token)));
             gateway.enrollment().identities(namespace.name()).stream()
-                    .filter(identity -> identity.name().nodeId().isEmpty()
-                            && mayBe(user, String.valueOf(identity.invitedBy()), creators))
+                    .filter(identity -> identity.name().nodeId().isEmpty())
+                    .filter(identity -> mayBe(user, String.valueOf(identity.invitedBy()), creators)
+                            || (lost.canView(namespace.name()) && isTeamToken(identity.invitedBy())))
                     .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED)
                     .forEach(identity -> all.add(of(identity)));
         }
         apiTokens.stream()
-                .filter(token -> !token.isExpired(now) && mayBe(user, token.createdBy(), creators))
+                .filter(token -> !token.isExpired(now) && !token.owner().isPerson())
+                .filter(token ->
+                        mayBe(user, token.createdBy(), creators) || overlaps(lost, gateway.resolve(token.access())))
                 .sorted(Comparator.comparing(ApiToken::createdAt).reversed())
                 .forEach(token -> all.add(of(token)));
         return all;
+    }
+
+    /** Any of a team's members may have used its token, which may since have been revoked or replaced. */
+    private static boolean isTeamToken(@Nullable String issuer) {
+        return issuer != null && issuer.startsWith(TokenOwner.TEAM_PREFIX);
+    }
+
+    private static boolean overlaps(RoleBindings lost, RoleBindings token) {
+        return lost.canViewAll()
+                || token.teams().keySet().stream().anyMatch(lost.teams()::containsKey)
+                || token.namespaces().keySet().stream().anyMatch(lost::hasRoleIn);
     }
 
     /** Follows the issuer back through the creators of API tokens. A name that was reused can form a cycle. */
@@ -55,22 +83,24 @@ public record IssuedCredential(String name, String access, String revokePath) {
         while (visited.add(origin)) {
             origin = creators.getOrDefault(origin, origin);
         }
-        return origin.equals(user) || origin.startsWith(ApiToken.USER_PREFIX);
+        return CallerNames.principal(origin).equals(user) || origin.startsWith(ApiToken.USER_PREFIX);
     }
 
     private static IssuedCredential of(ApiToken token) {
-        return new IssuedCredential("API token " + token.name(), token.access().describe(), "/api-tokens");
+        return new IssuedCredential(
+                "API token " + token.qualifiedName(), token.access().describe(), token.createdBy(), TokensPage.PATH);
     }
 
     private static IssuedCredential of(JoinTokenRecord token) {
         String access = "enrolls " + token.options().describe() + " in "
                 + token.namespace().name();
-        return new IssuedCredential("Join token " + token.id(), access, EnrollmentLinks.revoke(token));
+        return new IssuedCredential("Join token " + token.id(), access, token.createdBy(), EnrollmentLinks.revoke(token));
     }
 
     private static IssuedCredential of(EnrolledIdentity identity) {
         String access =
                 identity.name().kind().label() + " of " + identity.namespace().name();
-        return new IssuedCredential("Identity " + identity.name(), access, EnrollmentLinks.revoke(identity));
+        return new IssuedCredential(
+                "Identity " + identity.name(), access, String.valueOf(identity.invitedBy()), EnrollmentLinks.revoke(identity));
     }
 }

@@ -3,22 +3,30 @@ package io.rollcall.server.admin.accounts;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.Context;
+import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.text.Durations;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Validates, audits and applies changes to API tokens, for the pages and the API. The routes must first call
- * {@link AuditedActions#requireAccountManager}.
+ * Authorizes, validates, audits and applies changes to API tokens, for the pages and the API. An invalid name or
+ * lifetime causes an {@link IllegalArgumentException}, whose message is meant for the user.
  */
-public record TokenOperations(ApiTokens tokens, AuditedActions actions) {
+public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions actions, Clock clock) {
 
     public static final Duration DEFAULT_LIFETIME = Duration.ofDays(90);
     public static final Duration MIN_LIFETIME = Duration.ofDays(1);
@@ -26,32 +34,99 @@ public record TokenOperations(ApiTokens tokens, AuditedActions actions) {
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
 
-    /** @throws IllegalArgumentException if the name or the lifetime is invalid; the message is meant for the user */
-    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime) {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("A token name must have 1 to 64 characters (letters, digits and . _ -)"
-                    + " and start with a letter or digit.");
+    /** Returns the tokens that the user may see and revoke. */
+    public List<ApiTokens.Listed> list(Context ctx) {
+        Viewer viewer = Viewer.of(ctx);
+        return tokens.list(token -> token.owner().isManagedBy(viewer));
+    }
+
+    /** Creates a token for automation, which belongs to {@linkplain TokenOwner#ofAutomation a team or the gateway}. */
+    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime)
+            throws ChangeRefusedException {
+        TokenOwner owner = TokenOwner.ofAutomation(access);
+        if (!owner.isManagedBy(Viewer.of(ctx))) {
+            throw refuseTeam(ctx);
         }
-        checkArgument(!tokens.isTaken(name), "A token named %s already exists.", name);
+        Instant now = clock.instant();
+        ApiToken token = new ApiToken(name, owner, access, Viewer.of(ctx).name(), now, end(now, lifetime));
+        return issue(ctx, token, access, List.of());
+    }
+
+    /** Returns the refusal for a team that the user does not administer. It does not reveal whether the team exists. */
+    ForbiddenResponse refuseTeam(Context ctx) {
+        return actions.forbidden(ctx, "Only a team's administrators can create its tokens.");
+    }
+
+    /** Creates a token for the signed-in user. An OIDC user's token has a fixed end, so the lifetime is ignored. */
+    IssuedSecret createPersonal(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
+        SignIns.SignIn signIn = signIns.of(ctx);
+        Viewer viewer = Viewer.of(ctx);
+        Instant now = clock.instant();
+        Instant end = signIn.end().orElseGet(() -> end(now, lifetime));
+        ApiToken token = new ApiToken(name, signIn.owner(), signIn.access(), viewer.name(), now, end);
+        return issue(ctx, token, viewer.facade().granted(), List.of(signIn.condition()));
+    }
+
+    private static Instant end(Instant now, Duration lifetime) {
         checkArgument(
                 lifetime.compareTo(MIN_LIFETIME) >= 0 && lifetime.compareTo(MAX_LIFETIME) <= 0,
                 "The token lifetime must be 1d to 366d.");
-        UserAction action = AccountChange.CREATE_API_TOKEN.action(
-                name + ": " + access.describe() + " for " + Durations.format(lifetime));
-        return new IssuedSecret(
-                name, actions.execute(ctx, action, () -> tokens.create(name, access, lifetime, Viewer.actor(ctx))));
+        return now.plus(lifetime);
     }
 
-    /** Revokes the token that has this name and passes the filter. Responds with 404 if there is none. */
-    public void revoke(Context ctx, String name, Predicate<ApiToken> filter) {
-        ApiToken token = tokens.named(name).stream()
-                .filter(filter)
+    /** Returns the name if a token can have it. */
+    public static String requireValidName(String name) {
+        checkArgument(
+                NAME.matcher(name).matches(),
+                "A token name must have 1 to 64 characters (letters, digits and . _ -) and start with a letter or digit.");
+        return name;
+    }
+
+    private IssuedSecret issue(Context ctx, ApiToken token, RoleBindings audited, List<Change> further)
+            throws ChangeRefusedException {
+        actions.requireMayGrantAccess(ctx);
+        requireValidName(token.name());
+        tokens.requireRoom(token);
+        Duration lifetime = Duration.between(token.createdAt(), token.end()).withNanos(0);
+        String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime);
+        List<Change> conditions = new ArrayList<>(Viewer.of(ctx).conditions());
+        conditions.addAll(further);
+        UserAction action = action(ctx, AccountChange.CREATE_API_TOKEN, "create-own-token", details);
+        return new IssuedSecret(token.name(), actions.execute(ctx, action, () -> tokens.create(token, conditions)));
+    }
+
+    /**
+     * Revokes the token that has this owner and name and passes the filter. Responds with 404 if the user manages none.
+     *
+     * @param owner see {@link TokenOwner#name}
+     */
+    public void revoke(Context ctx, String owner, String name, Predicate<ApiToken> filter) {
+        if (owner.isEmpty()) {
+            actions.requireAccountManager(ctx);
+        }
+        ApiTokens.Listed found = list(ctx).stream()
+                .filter(listed -> listed.token().owner().name().equals(owner)
+                        && listed.token().name().equals(name)
+                        && filter.test(listed.token()))
                 .findFirst()
-                .orElseThrow(
-                        () -> new NotFoundResponse("No API token has this name. It may already have been revoked."));
-        actions.execute(ctx, AccountChange.REVOKE_API_TOKEN.action(name), () -> {
-            tokens.remove(token, Viewer.actor(ctx));
+                .orElseThrow(() -> new NotFoundResponse("No API token has this name and owner. It may already have been"
+                        + " revoked. For a personal or team token, also give its owner."));
+        Viewer viewer = Viewer.of(ctx);
+        ApiToken token = found.token();
+        UserAction action = action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", token.qualifiedName());
+        actions.execute(ctx, action, () -> {
+            // An OIDC user has no account to remove, and could replace the token from a session that is still open.
+            if (token.owner().type() == TokenOwner.Type.OIDC_USER
+                    && !owner.equals(CallerNames.principal(viewer.name()))) {
+                signIns.endAllOf(owner, viewer.conditions());
+            }
+            tokens.remove(found.key(), viewer.conditions());
             return name;
         });
+    }
+
+    /** A tenant's action is no {@link AccountChange}, because no tenant may displace the records of those. */
+    private static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
+        return Viewer.isGlobalAdministrator(ctx) ? central.action(details) : new UserAction(ofTenant, details);
     }
 }

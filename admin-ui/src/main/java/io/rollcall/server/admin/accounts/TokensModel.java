@@ -1,25 +1,63 @@
 package io.rollcall.server.admin.accounts;
 
+import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.text.Durations;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The view model of the API tokens page.
  *
- * @param csrf the session's CSRF token
+ * @param tokens the tokens that the user may revoke
+ * @param roles the user's roles, which determine the forms that the page offers
+ * @param personalEnd see {@link SignIns.SignIn#end}
  * @param issued the token that this request created, or null if there is none
- * @param name the name entered in the form for a new token
- * @param lifetime the lifetime entered in the form for a new token
- * @param access the role and namespaces entered in the form for a new token
- * @param refusal the reason why the token was not created, or empty if there is no error
+ * @param submitted the form that this request refused, or {@link Form#NONE}
  */
 public record TokensModel(
-        String csrf,
-        List<ApiToken> tokens,
+        PageUser user,
+        List<ApiTokens.Listed> tokens,
+        RoleBindings roles,
+        Optional<Instant> personalEnd,
         Instant now,
-        @Nullable IssuedSecret issued,
-        String name,
-        String lifetime,
-        AccessFields access,
-        String refusal) {}
+        @Nullable Issued issued,
+        Form submitted) {
+
+    /** @param mayHaveProxy whether the file's URL may be that of a proxy that has its own certificate */
+    public record Issued(IssuedSecret token, AdminJson file, boolean mayHaveProxy) {}
+
+    /**
+     * The values of one of the page's forms.
+     *
+     * @param refusal the reason why the token was not created, or empty if there is no error
+     */
+    public record Form(String path, String name, String lifetime, AccessFields access, String refusal) {
+        static final Form NONE =
+                new Form("", "", Durations.format(TokenOperations.DEFAULT_LIFETIME), AccessFields.DEFAULTS, "");
+    }
+
+    /** Returns the values to show in the form that posts to this path. */
+    public Form form(String path) {
+        return submitted.path().equals(path) ? submitted : Form.NONE;
+    }
+
+    public List<ApiTokens.Listed> own() {
+        return ownedBy(owner -> owner.name().equals(user.user()));
+    }
+
+    public List<ApiTokens.Listed> forAutomation() {
+        return ownedBy(owner -> !owner.isPerson());
+    }
+
+    public List<ApiTokens.Listed> ofOtherUsers() {
+        return ownedBy(owner -> owner.isPerson() && !owner.name().equals(user.user()));
+    }
+
+    private List<ApiTokens.Listed> ownedBy(Predicate<TokenOwner> filter) {
+        return tokens.stream().filter(listed -> filter.test(listed.token().owner())).toList();
+    }
+}

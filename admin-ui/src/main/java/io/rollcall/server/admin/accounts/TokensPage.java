@@ -3,68 +3,114 @@ package io.rollcall.server.admin.accounts;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.server.admin.accounts.TokensModel.Form;
+import io.rollcall.server.admin.accounts.TokensModel.Issued;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.FormVersion;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.text.Durations;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Serves {@code /api-tokens}, the page for managing API tokens. It requires the administrator role in all namespaces. */
-public record TokensPage(TokenOperations operations, Pages pages, Clock clock) {
+/**
+ * Serves {@code /api-tokens}. Every user manages personal tokens there, a team's administrator also the team's tokens,
+ * and an administrator of all namespaces all tokens.
+ */
+public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig settings, Clock clock) {
+    private static final Logger log = LoggerFactory.getLogger(TokensPage.class);
 
-    private static final String PATH = "/api-tokens";
-    private static final String DEFAULT_LIFETIME = Durations.format(TokenOperations.DEFAULT_LIFETIME);
+    static final String PATH = "/api-tokens";
+
+    @FunctionalInterface
+    private interface Creation {
+        IssuedSecret create(Context ctx, String name, Duration lifetime) throws ChangeRefusedException;
+    }
 
     public void register(RoutesConfig routes) {
-        routes.before(PATH, operations.actions()::requireAccountManager);
-        routes.before(PATH + "/*", operations.actions()::requireAccountManager);
-        routes.get(PATH, ctx -> show(ctx, null, "", DEFAULT_LIFETIME, AccessFields.DEFAULTS, ""));
-        routes.post(PATH, this::create);
+        routes.get(PATH, ctx -> show(ctx, null, Form.NONE));
+        routes.post(PATH, ctx -> {
+            operations.actions().requireAccountManager(ctx);
+            submit(ctx, this::createWithAnyRoles);
+        });
+        routes.post(PATH + "/team", ctx -> submit(ctx, this::createForTeam));
+        routes.post(PATH + "/personal", ctx -> submit(ctx, operations::createPersonal));
         routes.post(PATH + "/{token}/revoke", this::revoke);
     }
 
-    private void create(Context ctx) {
+    private IssuedSecret createWithAnyRoles(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
+        return operations.create(ctx, name, AccessFields.from(ctx).toAccess(Viewer.of(ctx).facade()), lifetime);
+    }
+
+    private IssuedSecret createForTeam(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
+        Role role = Role.withLabel(Parameters.formValue(ctx, "role"))
+                .orElseThrow(() -> new IllegalArgumentException("Choose a role."));
+        RoleBindings access = Viewer.of(ctx)
+                .facade()
+                .teamRole(Parameters.formValue(ctx, "teams"), role)
+                .orElseThrow(() -> operations.refuseTeam(ctx));
+        return operations.create(ctx, name, access, lifetime);
+    }
+
+    private void submit(Context ctx, Creation creation) {
         String name = Parameters.formValue(ctx, "token").toLowerCase(Locale.ROOT);
         String lifetime = Parameters.formValue(ctx, "lifetime");
-        AccessFields fields = AccessFields.from(ctx);
+        AdminJson file = adminJson(ctx); // The secret is shown only once, so nothing may fail after its creation.
         try {
-            IssuedSecret issued = operations.create(ctx, name, fields.toAccess(Viewer.of(ctx).facade()), Durations.parse(lifetime));
-            show(ctx, issued, "", DEFAULT_LIFETIME, AccessFields.DEFAULTS, "");
+            IssuedSecret token = creation.create(
+                    ctx, name, lifetime.isEmpty() ? TokenOperations.DEFAULT_LIFETIME : Durations.parse(lifetime));
+            show(ctx, new Issued(token, file, settings.get(Setting.CONSOLE_URL).isPresent()), Form.NONE);
+        } catch (IllegalArgumentException | ChangeRefusedException e) {
+            Form refused = new Form(ctx.path(), name, lifetime, AccessFields.from(ctx), String.valueOf(e.getMessage()));
+            show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), null, refused);
+        }
+    }
+
+    private AdminJson adminJson(Context ctx) {
+        try {
+            return AdminJson.of("https://" + Viewer.of(ctx).facade().gateway().consoleAddress(), settings);
         } catch (IllegalArgumentException e) {
-            show(
-                    ctx.status(HttpStatus.UNPROCESSABLE_CONTENT),
-                    null,
-                    name,
-                    lifetime,
-                    fields,
-                    String.valueOf(e.getMessage()));
+            log.debug("Cannot write an admin.json", e); // The reloader raises an alarm about the file.
+            throw new ServiceUnavailableResponse(
+                    "Nothing was changed: the gateway cannot read its tls-ca file. Contact its administrator.");
         }
     }
 
     private void revoke(Context ctx) {
-        operations.revoke(ctx, ctx.pathParam("token"), token -> !FormVersion.isStale(ctx, token.version()));
+        operations.revoke(
+                ctx,
+                Parameters.formValue(ctx, "owner"),
+                ctx.pathParam("token"),
+                token -> !FormVersion.isStale(ctx, token.version()));
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
     }
 
-    private void show(
-            Context ctx,
-            @Nullable IssuedSecret issued,
-            String name,
-            String lifetime,
-            AccessFields access,
-            String refusal) {
-        String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        pages.renderStatic(
-                ctx,
-                "API tokens",
-                new ApiEquivalent("/api/v1/api-tokens"),
-                "tokens.jte",
-                new TokensModel(
-                        csrf, operations.tokens().all(), clock.instant(), issued, name, lifetime, access, refusal));
+    private void show(Context ctx, @Nullable Issued issued, Form submitted) {
+        RoleBindings roles = Viewer.of(ctx).access();
+        TokensModel model = new TokensModel(
+                PageUser.of(ctx).orElseThrow(),
+                operations.list(ctx),
+                roles,
+                operations.signIns().of(ctx).end(),
+                clock.instant(),
+                issued,
+                submitted);
+        if (roles.canManageAccounts()) {
+            pages.renderStatic(ctx, "API tokens", "tokens", new ApiEquivalent("/api/v1/api-tokens"), "tokens.jte", model);
+        } else {
+            pages.renderStatic(ctx, "API tokens", "tokens", "tokens.jte", model);
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.AccountOperations;
 import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.IssuedSecret;
 import io.rollcall.server.admin.accounts.TokenOperations;
 import io.rollcall.server.admin.page.AuditedActions;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /api/v1/accounts} and {@code /api/v1/api-tokens}, which manage accounts and API tokens. A secret appears
- * only in the response that creates it. Like the corresponding pages, these endpoints require the administrator role in
+ * only in the response that creates it. These endpoints require the administrator role in
  * all namespaces.
  */
 public record AccountApi(AccountOperations accountOperations, TokenOperations tokenOperations, AuditedActions actions) {
@@ -69,8 +70,7 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
 
     private void changeAccess(Context ctx) {
         RoleBindings access = access(JsonBody.of(ctx, ROLE, NAMESPACES, ALL_NAMESPACES));
-        accountOperations.changeAccess(ctx, account(ctx), access);
-        ctx.status(HttpStatus.NO_CONTENT);
+        ctx.json(Map.of("credentials", accountOperations.changeAccess(ctx, account(ctx), access)));
     }
 
     private void resetPassword(Context ctx) {
@@ -80,14 +80,13 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
 
     private void removeAccount(Context ctx) {
         JsonBody.requireEmpty(ctx);
-        accountOperations.remove(ctx, account(ctx));
-        ctx.status(HttpStatus.NO_CONTENT);
+        ctx.json(Map.of("credentials", accountOperations.remove(ctx, account(ctx))));
     }
 
     private void listTokens(Context ctx) {
         ctx.json(Map.of(
                 "api_tokens",
-                tokenOperations.tokens().all().stream().map(Token::of).toList()));
+                tokenOperations.list(ctx).stream().map(Token::of).toList()));
     }
 
     private void createToken(Context ctx) throws ChangeRefusedException {
@@ -98,16 +97,13 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
                         "lifetime", TokenOperations.MIN_LIFETIME.toSeconds(), TokenOperations.MAX_LIFETIME.toSeconds())
                 .map(Duration::ofSeconds)
                 .orElse(TokenOperations.DEFAULT_LIFETIME);
-        if (tokenOperations.tokens().isTaken(name)) {
-            throw new ChangeRefusedException("already_exists", "a token named " + name + " already exists");
-        }
-        IssuedSecret issued = body.validated("name", () -> tokenOperations.create(ctx, name, access, lifetime));
-        ctx.status(HttpStatus.CREATED).json(issued);
+        body.validated("name", () -> TokenOperations.requireValidName(name));
+        ctx.status(HttpStatus.CREATED).json(tokenOperations.create(ctx, name, access, lifetime));
     }
 
     private void revokeToken(Context ctx) {
-        JsonBody.requireEmpty(ctx);
-        tokenOperations.revoke(ctx, ctx.pathParam("token"), token -> true);
+        String owner = JsonBody.of(ctx, "owner").text("owner").orElse("");
+        tokenOperations.revoke(ctx, owner, ctx.pathParam("token"), token -> true);
         ctx.status(HttpStatus.NO_CONTENT);
     }
 
@@ -135,9 +131,25 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
         }
     }
 
-    record Token(String name, Roles access, String createdBy, Instant createdAt, Instant expiresAt) {
-        static Token of(ApiToken token) {
-            return new Token(token.name(), Roles.of(token.access()), token.createdBy(), token.createdAt(), token.end());
+    /** @param owner null for a token of the gateway */
+    record Token(
+            String name,
+            @Nullable String owner,
+            Roles access,
+            String createdBy,
+            Instant createdAt,
+            Instant expiresAt,
+            @Nullable Instant lastUsedAt) {
+        static Token of(ApiTokens.Listed listed) {
+            ApiToken token = listed.token();
+            return new Token(
+                    token.name(),
+                    token.owner().isGateway() ? null : token.owner().name(),
+                    Roles.of(token.access()),
+                    token.createdBy(),
+                    token.createdAt(),
+                    token.end(),
+                    listed.lastUse().orElse(null));
         }
     }
 

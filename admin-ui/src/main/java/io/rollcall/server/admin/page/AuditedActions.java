@@ -8,6 +8,7 @@ import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.javalin.http.TooManyRequestsResponse;
+import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
@@ -93,11 +94,23 @@ public final class AuditedActions {
     /** Like {@link #requireRole}, for a request whose body has not been parsed yet. */
     public void requireGatewayAdministrator(Context ctx, String activity) {
         if (!Viewer.isGlobalAdministrator(ctx)) {
+            throw forbidden(ctx, "Only administrators of all namespaces can " + activity + ".");
+        }
+    }
+
+    /** Refuses a personal or team token, whose holder could otherwise obtain access that outlasts the token's owner. */
+    public void requireMayGrantAccess(Context ctx) {
+        if (CallerNames.isOwnedToken(Viewer.of(ctx).name())) {
             throw forbidden(
                     ctx,
-                    new UserAction(ctx.method() + " " + ctx.path(), ""),
-                    "Only administrators of all namespaces can " + activity + ".");
+                    "A personal or team token cannot create API tokens or accounts, change roles or reset passwords."
+                            + " Use the console, or a token that belongs to the gateway.");
         }
+    }
+
+    /** Records that a request is forbidden, and returns the exception to throw. */
+    public ForbiddenResponse forbidden(Context ctx, String message) {
+        return forbidden(ctx, new UserAction(ctx.method() + " " + ctx.path(), ""), message);
     }
 
     private ForbiddenResponse forbidden(Context ctx, UserAction action, String message) {
@@ -129,7 +142,7 @@ public final class AuditedActions {
             throws E {
         String address = ctx.req().getRemoteAddr();
         if (!Viewer.isGlobalAdministrator(ctx)
-                && counts.get(userAction.name() + " " + user).incrementAndGet() > MAX_ACTIONS) {
+                && counts.get(userAction.name() + " " + CallerNames.principal(user)).incrementAndGet() > MAX_ACTIONS) {
             audit.actionRefused(user, address, userAction, RefusalReason.TOO_MANY_ACTIONS);
             throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + MAX_ACTIONS
                     + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");

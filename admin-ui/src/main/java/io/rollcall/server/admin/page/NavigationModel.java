@@ -16,6 +16,8 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
             new Entry("security", "/security", "Security"),
             new Entry("gateways", "/gateways", "Gateways"),
             new Entry("connect", "/connect", "Connect a node"),
+            new Entry("users", "/accounts", "Users"),
+            new Entry("tokens", "/api-tokens", "Tokens"),
             new Entry("account", "/account", "Account"));
 
     /**
@@ -33,9 +35,10 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
         }
     }
 
-    static NavigationModel of(boolean isClustered, String active, List<NamespaceSummary> namespaces) {
+    static NavigationModel of(boolean isClustered, boolean managesAccounts, String active, List<NamespaceSummary> namespaces) {
         List<Entry> entries = ALL.stream()
                 .filter(entry -> isClustered || !entry.key().equals("gateways"))
+                .filter(entry -> managesAccounts || !entry.key().equals("users"))
                 .toList();
         long nodes = namespaces.stream().mapToLong(NamespaceSummary::nodes).sum();
         return new NavigationModel(entries, active, namespaces.size(), nodes);

@@ -5,9 +5,8 @@ package io.rollcall.server.admin.signin;
  *
  * @param csrf the session's CSRF token
  * @param access a description of the user's roles and their namespaces
- * @param canManageAccounts whether to link to the accounts and API tokens pages
  * @param hasPassword whether the user signs in with a console password instead of through the OIDC provider
  * @param refusal the reason why the password change was refused, or empty if there is no error
  */
 public record AccountForm(
-        String user, String csrf, String access, boolean canManageAccounts, boolean hasPassword, String refusal) {}
+        String user, String csrf, String access, boolean hasPassword, String refusal) {}

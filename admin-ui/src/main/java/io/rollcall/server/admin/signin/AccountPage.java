@@ -89,7 +89,6 @@ public record AccountPage(
                         session.user(),
                         session.csrf(),
                         session.access().describe(),
-                        session.access().canManageAccounts(),
                         session.hasPassword(),
                         refusal));
     }

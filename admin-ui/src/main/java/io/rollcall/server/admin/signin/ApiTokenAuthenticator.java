@@ -14,8 +14,10 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.registry.Freshness;
+import io.rollcall.server.store.records.RecordStore.Change;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -44,9 +46,11 @@ public final class ApiTokenAuthenticator {
      * Refuses the request if the token is invalid.
      */
     void authenticate(Context ctx, String secret) {
+        List<Change> conditions = tokens.conditions(secret);
         Optional<ApiToken> found = tokens.find(secret);
         if (found.isPresent()) {
             ApiToken token = found.get();
+            tokens.recordUse(secret);
             if (tokens.expiresSoon(token)) {
                 ctx.header(
                         "Rollcall-Token-Expires",
@@ -55,9 +59,9 @@ public final class ApiTokenAuthenticator {
             new Viewer(
                             token.userName(),
                             facades.forRoles(token.access()),
-                            // A token loses a role when a namespace is deleted, which must close its event streams.
+                            // Any change of the token's roles must close its event streams.
                             () -> tokens.find(secret).equals(found),
-                            tokens.conditions(secret))
+                            conditions)
                     .attachTo(ctx);
         } else {
             ctx.header(Header.WWW_AUTHENTICATE, "Bearer");
@@ -71,9 +75,9 @@ public final class ApiTokenAuthenticator {
      * the gateway is behind, because the token may have been removed at another gateway (I2).
      */
     public Optional<RoleBindings> accessOf(String secret) {
-        return tokens.find(secret)
-                .filter(token -> !freshness.isBehind())
-                .map(token -> facades.forRoles(token.access()).access());
+        Optional<ApiToken> found = tokens.find(secret).filter(token -> !freshness.isBehind());
+        found.ifPresent(token -> tokens.recordUse(secret));
+        return found.map(token -> facades.forRoles(token.access()).access());
     }
 
     /**

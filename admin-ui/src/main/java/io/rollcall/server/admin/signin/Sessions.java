@@ -2,9 +2,13 @@ package io.rollcall.server.admin.signin;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.javalin.http.Context;
+import io.javalin.http.UnauthorizedResponse;
 import io.rollcall.server.access.https.limits.Requester.Payer;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.accounts.SignIns;
+import io.rollcall.server.admin.accounts.TokenOwner;
 import io.rollcall.server.admin.oidc.OidcUser;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.Tenants;
@@ -33,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Users can sign in even while the store is unwritable, so that they can investigate the problem. A session created
  * during that time exists only in memory and is lost on restart.
  */
-public final class Sessions {
+public final class Sessions implements SignIns {
 
     /**
      * The prefix that distinguishes the subjects of OIDC users from local account names. Prefixed names are stored in
@@ -188,6 +192,28 @@ public final class Sessions {
      */
     public void endAllIn(String namespace, List<Change> conditions) throws IOException {
         sessions.removeAll(stored -> stored.session().access().hasRoleIn(namespace), conditions);
+    }
+
+    @Override
+    public SignIn of(Context ctx) {
+        BrowserSession session = BrowserSession.of(ctx);
+        StoredSession stored = sessions.get(session.id()).orElseThrow(Sessions::ended);
+        Change exists = sessions.condition(session.id(), this::isValid);
+        if (session.hasPassword()) {
+            Account account = accounts.find(session.user()).orElseThrow(Sessions::ended);
+            return new SignIn(TokenOwner.of(account), RoleBindings.NONE, Optional.empty(), exists);
+        }
+        TokenOwner owner = new TokenOwner(TokenOwner.Type.OIDC_USER, session.user(), oidcVersion, session.displayName());
+        return new SignIn(owner, session.access(), Optional.of(stored.began().plus(MAX_LIFETIME)), exists);
+    }
+
+    private static UnauthorizedResponse ended() {
+        return new UnauthorizedResponse("Your session has ended. Sign in again.");
+    }
+
+    @Override
+    public void endAllOf(String user, List<Change> conditions) throws IOException {
+        sessions.removeAll(stored -> stored.session().user().equals(user), conditions);
     }
 
     private boolean remove(StoredSession stored) {

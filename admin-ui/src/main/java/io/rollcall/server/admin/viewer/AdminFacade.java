@@ -87,6 +87,11 @@ public final class AdminFacade {
         return stored.withoutDeleted(backend.enrollment().state().teams());
     }
 
+    /** Returns somebody's stored roles with the current namespaces of their teams. Only for managers of accounts. */
+    public RoleBindings resolve(RoleBindings stored) {
+        return access.canManageAccounts() ? new AdminFacade(backend, stored).access : stored;
+    }
+
     /** Returns a role that could be granted in a team, or empty if the team does not exist. */
     public Optional<RoleBindings> teamRole(String team, Role role) {
         return backend.enrollment()

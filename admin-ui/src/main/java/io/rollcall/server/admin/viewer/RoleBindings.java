@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.rollcall.server.access.https.limits.Requester;
+import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
@@ -121,6 +122,14 @@ public record RoleBindings(
         return new RoleBindings(highest, mergedTeams, merged);
     }
 
+    /** Returns the roles that the other instance does not include. */
+    public RoleBindings minus(RoleBindings other) {
+        return new RoleBindings(
+                everywhere == null || includes(other.everywhere, everywhere) ? null : everywhere,
+                Maps.filterEntries(teams, team -> !other.allowsInTeam(team.getValue().role(), team.getKey())),
+                Maps.filterEntries(namespaces, namespace -> !other.allows(namespace.getValue(), namespace.getKey())));
+    }
+
     /** Returns whether the user has a role in this particular namespace, as opposed to a role in all namespaces. */
     public boolean hasRoleIn(String namespace) {
         return namespaces.containsKey(namespace);
@@ -194,7 +203,8 @@ public record RoleBindings(
     }
 
     /** Returns the party whose limits apply to the requests of a user or API token that has these roles. */
-    public Requester caller(String user, Tenants tenants) {
+    public Requester caller(String name, Tenants tenants) {
+        String user = CallerNames.principal(name);
         if (canManageAccounts()) {
             return Requester.administrator(user);
         }

@@ -518,7 +518,7 @@ paths:
       operationId: addAccount
       tags: [accounts]
       summary: Create an account with a one-time password
-      description: Requires an administrator of all namespaces.
+      description: Requires an administrator of all namespaces. A personal token is refused.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewAccount"}}}
@@ -537,7 +537,9 @@ paths:
       summary: Remove an account
       description: Requires an administrator of all namespaces.
       responses:
-        "204": {$ref: "#/components/responses/Done"}
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemainingCredentials"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /accounts/{user}/access:
@@ -547,12 +549,14 @@ paths:
       operationId: changeAccess
       tags: [accounts]
       summary: Replace the role and the namespaces of an account
-      description: Requires an administrator of all namespaces.
+      description: Requires an administrator of all namespaces. A personal token is refused.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewAccess"}}}
       responses:
-        "204": {$ref: "#/components/responses/Done"}
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemainingCredentials"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /accounts/{user}/password:
@@ -562,7 +566,7 @@ paths:
       operationId: resetPassword
       tags: [accounts]
       summary: Give an account a new one-time password
-      description: Requires an administrator of all namespaces.
+      description: Requires an administrator of all namespaces. A personal token is refused.
       responses:
         "200":
           description: OK
@@ -584,7 +588,7 @@ paths:
       operationId: createApiToken
       tags: [accounts]
       summary: Create an API token
-      description: Requires an administrator of all namespaces.
+      description: Requires an administrator of all namespaces. A personal token is refused. A token whose only role is in one team belongs to that team.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewApiToken"}}}
@@ -602,6 +606,8 @@ paths:
       tags: [accounts]
       summary: Revoke an API token
       description: Requires an administrator of all namespaces.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/TokenRevocation"}}}
       responses:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
@@ -890,6 +896,11 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
         all_namespaces: {type: boolean, default: false}
+    TokenRevocation:
+      type: object
+      additionalProperties: false
+      properties:
+        owner: {type: string, description: "The owner of a personal or team token, as in the list of tokens."}
     NewApiToken:
       type: object
       additionalProperties: false
@@ -1463,6 +1474,22 @@ components:
           oneOf: [{$ref: "#/components/schemas/Role"}, {type: "null"}]
           description: The role in all namespaces.
         namespaces: {type: object, additionalProperties: {$ref: "#/components/schemas/Role"}}
+    RemainingCredentials:
+      type: object
+      required: [credentials]
+      properties:
+        credentials:
+          type: array
+          description: What the user created, and the tokens of the teams and namespaces in which the user lost a role.
+          items: {$ref: "#/components/schemas/RemainingCredential"}
+    RemainingCredential:
+      type: object
+      required: [name, access, created_by, revoke_path]
+      properties:
+        name: {type: string}
+        access: {type: string, description: A description for people to read.}
+        created_by: {type: string}
+        revoke_path: {type: string, description: The console page on which the credential can be revoked.}
     ApiTokenList:
       type: object
       required: [api_tokens]
@@ -1470,9 +1497,11 @@ components:
         api_tokens: {type: array, items: {$ref: "#/components/schemas/ApiToken"}}
     ApiToken:
       type: object
-      required: [name, access, created_by, created_at, expires_at]
+      required: [name, owner, access, created_by, created_at, expires_at, last_used_at]
       properties:
         name: {type: string}
+        owner: {type: [string, "null"], description: "A user's name, team/NAME, or null for the gateway."}
+        last_used_at: {type: [string, "null"], format: date-time, description: Updated at most once an hour.}
         access: {$ref: "#/components/schemas/Access"}
         created_by: {type: string}
         created_at: {type: string, format: date-time}

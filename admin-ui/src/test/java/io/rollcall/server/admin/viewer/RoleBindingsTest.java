@@ -12,6 +12,14 @@ import org.junit.jupiter.api.Test;
 
 class RoleBindingsTest {
     @Test
+    void i4_aTokensRequests_areChargedToItsOwner() {
+        RoleBindings access = RoleBindings.in(List.of("alpha"), Role.VIEWER);
+        assertThat(List.of("ann", "ann#laptop", "oidc/a%23b#laptop", "team/ml#ci", "token/job"))
+                .map(name -> access.caller(name, new Tenants()).user())
+                .containsExactly("ann", "ann", "oidc/a%23b", "team/ml", "token/job");
+    }
+
+    @Test
     void i4_onlyAdministratorsOfAllNamespaces_useReservedCapacity() {
         assertThat(RoleBindings.everywhere(Role.ADMINISTRATOR).caller("ann", new Tenants())).isEqualTo(Requester.administrator("ann"));
         assertThat(RoleBindings.everywhere(Role.VIEWER).caller("ann", new Tenants()))

@@ -130,7 +130,6 @@ class AccountsTest extends GatewayConsoleTest {
                     "/accounts",
                     "/accounts/admin",
                     "/accounts/nobody",
-                    "/api-tokens",
                     "/api/v1/accounts",
                     "/api/v1/api-tokens")) {
                 HttpResponse<String> response = browser.get(path);

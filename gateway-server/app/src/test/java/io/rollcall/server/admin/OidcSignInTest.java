@@ -172,6 +172,61 @@ class OidcSignInTest {
     }
 
     @Test
+    void i2_aPersonalToken_keepsTheRolesOfTheSignIn_forTwelveHoursAfterIt() throws Exception {
+        Browser user = developer();
+        fixture.advanceTime(Duration.ofMinutes(20));
+        String token = personalToken(user);
+        provider.groups = List.of("admins");
+        signIn(fixture.newBrowser());
+        assertThat(namespacesOf(token).body()).contains("alpha", "beta").doesNotContain("gamma");
+        assertThat(fixture.console.mayOperate("oidc/4711#laptop", "alpha")).isTrue();
+        assertThat(fixture.console.mayOperate("oidc/4711#laptop", "beta")).isFalse();
+
+        fixture.console.removeRoles("beta", List.of());
+        fixture.advanceTime(Duration.ofHours(12).minusMinutes(21));
+        assertThat(namespacesOf(token).body()).contains("alpha").doesNotContain("beta");
+        fixture.advanceTime(Duration.ofMinutes(1));
+        assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void i2_aPersonalToken_endsWhenItIsRevoked_orTheMappingChanges() throws Exception {
+        Browser user = developer();
+        String token = personalToken(user);
+        user.post("/api-tokens/laptop/revoke", Map.of("csrf", user.csrf(), "owner", "oidc/4711"));
+        assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
+
+        token = personalToken(user);
+        fixture.submit("/api-tokens/laptop/revoke", Map.of("owner", "oidc/4711"));
+        assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
+        assertThat(user.get("/api-tokens").statusCode()).as("the session could replace the token").isEqualTo(303);
+
+        token = personalToken(developer());
+        fixture.close();
+        open("developers=viewer:beta");
+        assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
+    }
+
+    private Browser developer() throws Exception {
+        provider.groups = List.of("developers");
+        Browser user = fixture.newBrowser();
+        signIn(user);
+        return user;
+    }
+
+    /** Requests a longer lifetime and more roles than the user may have. */
+    private String personalToken(Browser user) {
+        String token = GatewayFixture.issue(
+                user, "/api-tokens/personal", Map.of("token", "laptop", "lifetime", "366d"), "administrator");
+        assertThat(namespacesOf(token).statusCode()).isEqualTo(200);
+        return token;
+    }
+
+    private HttpResponse<String> namespacesOf(String token) {
+        return fixture.newBrowser().get("/api/v1/namespaces", "Authorization", "Bearer " + token);
+    }
+
+    @Test
     void i1_deletingANamespace_endsOnlyTheSessionsThatHaveARoleInIt() throws Exception {
         provider.groups = List.of("developers");
         Browser anna = fixture.newBrowser();

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.admin.accounts.TokenUses;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestQuotas;
@@ -95,6 +96,7 @@ class RecordFixturesTest {
         return switch (kind) {
             case ACCOUNT -> Account.class;
             case API_TOKEN -> ApiToken.class;
+            case API_TOKEN_USE -> TokenUses.Use.class;
             case SESSION -> Class.forName("io.rollcall.server.admin.signin.Sessions$StoredSession");
             case CERTIFICATE_BLOCK -> CertificateBlock.class;
             case TRUST_CHUNK -> Class.forName("io.rollcall.server.tenant.state.Namespaces$Chunk");

@@ -33,11 +33,12 @@ class OpenApiIT {
     private static final String API = " /api/v1";
 
     /** The forms that concern the user's own session, which an API token does not have. */
-    private static final Set<String> SESSION_FORMS = Set.of("/signin", "/signout", "/password", "/account");
+    private static final Set<String> SESSION_FORMS = Set.of("/signin", "/signout", "/password", "/account", "/api-tokens/personal");
 
     /** The API routes of the forms whose route is not a POST to the form's own path. */
     private static final Map<String, String> FORM_ROUTES = Map.ofEntries(
             Map.entry("/accounts/{user}/access", "PUT /accounts/{user}/access"),
+            Map.entry("/api-tokens/team", "POST /api-tokens"),
             Map.entry("/connect", "POST /namespaces/{name}/join-tokens"),
             Map.entry("/namespaces/{name}/settings", "PATCH /namespaces/{name}"),
             Map.entry("/create-namespace", "POST /namespaces"),

@@ -88,6 +88,8 @@ class PageWalkIT extends ChromiumIT {
             "/readyz",
             "/search",
             "/signout",
+            "/api-tokens/personal",
+            "/api-tokens/team",
             "/api-tokens/{token}/revoke");
 
     private final List<String> visited = new ArrayList<>();

@@ -1,13 +1,11 @@
 package io.rollcall.server.app.init;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.file.DurableFiles;
 import io.rollcall.issuer.Credential;
-import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.cert.GatewayCa;
-import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.admin.accounts.AdminJson;
 import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.init.ConfigDirectory.NewFile;
 import io.rollcall.server.app.init.ConfigDirectory.Readers;
@@ -33,7 +31,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a new installation, and generates its configuration and secrets.
@@ -92,7 +89,7 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                         new NewFile(CA, ca.certificatePem(), Readers.EVERYONE),
                         new NewFile(CA_KEY, ca.keyPem(), Readers.GATEWAY),
                         new NewFile(MASTER_KEY, MasterKey.generate(random), Readers.GATEWAY),
-                        new NewFile(ADMIN, adminJson(consoleUrl(), ca.certificatePem(), token), Readers.OWNER),
+                        new NewFile(ADMIN, new AdminJson(consoleUrl(), ca.certificatePem()).withToken(token.secret()), Readers.OWNER),
                         new NewFile(CONFIG, gatewayYaml(token), Readers.EVERYONE)));
     }
 
@@ -127,11 +124,7 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                 .findFirst()
                 .orElse("localhost");
         String url = "https://" + HostPort.text(host, config.get(Setting.CONSOLE_PORT));
-        String ca = config.get(Setting.TLS_CA)
-                .map(file -> PemFile.certificates(Setting.TLS_CA.name(), file).stream()
-                        .map(PemText::of)
-                        .collect(Collectors.joining()))
-                .orElse(null);
+        String json = AdminJson.of(url, config).withToken(token.secret());
         String line = Setting.ADMIN_TOKEN_SHA256.name() + ": " + quoted(token.sha256());
         String yaml = Files.readString(configFile);
         Matcher previous = TOKEN_LINE.matcher(yaml);
@@ -147,7 +140,7 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                 throw new IOException(configFile + " cannot be edited; start each setting on its own line");
             }
             DurableFiles.force(copy);
-            OwnerOnly.write(admin, adminJson(url, ca, token).getBytes(StandardCharsets.UTF_8));
+            OwnerOnly.write(admin, json.getBytes(StandardCharsets.UTF_8));
             DurableFiles.replace(copy, target);
         } catch (FileSystemException e) {
             throw new IOException(
@@ -170,16 +163,6 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
         return "https://"
                 + HostPort.text(
                         hosts.get(0), Integer.parseInt(Objects.requireNonNull(Setting.CONSOLE_PORT.defaultValue())));
-    }
-
-    private static String adminJson(String url, @Nullable String ca, AdminToken token) {
-        return JsonNodeFactory.instance
-                        .objectNode()
-                        .put("url", url)
-                        .put("ca", ca)
-                        .put("token", token.secret())
-                        .toPrettyString()
-                + "\n";
     }
 
     private String gatewayYaml(AdminToken token) {

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   ACCOUNT             anna                 ─▶ {"access": …, "password": "$argon2id$…"}
  *   API_TOKEN           SHA-256 of the token ─▶ {"name": "backup-job", "access": …, "end": …}
- *   API_TOKEN_NAME      backup-job           ─▶ the key of the last token that was created with this name
+ *   API_TOKEN_NAME      backup-job           ─▶ the key of the gateway token that has this name
+ *                       team/ID or user/HASH ─▶ the keys of all tokens of this owner
+ *   API_TOKEN_USE       SHA-256 of the token ─▶ {"at": the time of its last use}
  *   IMPORTED_TOKEN      SHA-256 of the token ─▶ the time of the import, which outlasts the token
  *   SESSION             SHA-256 of the id    ─▶ {"user": "anna", …}
  *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "reason": "stolen", …}
@@ -52,6 +54,7 @@ public interface RecordStore {
         ACCOUNT(Scope.GATEWAY),
         API_TOKEN(Scope.GATEWAY),
         API_TOKEN_NAME(Scope.GATEWAY),
+        API_TOKEN_USE(Scope.GATEWAY),
         IMPORTED_TOKEN(Scope.GATEWAY),
         SESSION(Scope.GATEWAY),
         CERTIFICATE_BLOCK(Scope.NAMESPACE),

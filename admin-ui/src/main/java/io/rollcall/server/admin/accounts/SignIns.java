@@ -1,0 +1,27 @@
+package io.rollcall.server.admin.accounts;
+
+import io.javalin.http.Context;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.store.records.RecordStore.Change;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The operations on browser sessions that personal tokens need. */
+public interface SignIns {
+    /**
+     * What a personal token takes from a session.
+     *
+     * @param access the roles to store. An account's token stores none, because it has the account's current roles.
+     * @param end the time at which an OIDC user's token expires; empty if the user chooses the lifetime
+     * @param condition holds while the session exists
+     */
+    record SignIn(TokenOwner owner, RoleBindings access, Optional<Instant> end, Change condition) {}
+
+    /** Returns the sign-in of a browser's request. Responds with 401 if the session has just ended. */
+    SignIn of(Context ctx);
+
+    /** Ends all sessions of a user, under the given write conditions. */
+    void endAllOf(String user, List<Change> conditions) throws IOException;
+}

@@ -1,0 +1,58 @@
+package io.rollcall.server.admin.accounts;
+
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.system.Secrets;
+
+/**
+ * The owner of an API token. A token works only while its owner exists with the same {@code version}, so ending an owner
+ * needs no second write that could fail or lose a race. This record is stored as JSON, so renaming a component changes
+ * the stored format.
+ *
+ * @param name one of the {@link io.rollcall.server.admin.CallerNames}, or an empty string for the gateway
+ * @param version a team's ID, the hash of the OIDC settings, or a fingerprint of an account's salted password hash
+ * @param displayName a name for people to read, which identifies nobody
+ */
+public record TokenOwner(Type type, String name, String version, String displayName) {
+    public static final TokenOwner GATEWAY = new TokenOwner(Type.GATEWAY, "", "", "gateway");
+
+    static final String TEAM_PREFIX = "team/";
+
+    /** The constant names are stored. */
+    public enum Type {
+        GATEWAY,
+        TEAM,
+        ACCOUNT,
+        OIDC_USER
+    }
+
+    /** A user who fears that a session was stolen changes the password, so that change must end the tokens too. */
+    public static TokenOwner of(Account account) {
+        return new TokenOwner(Type.ACCOUNT, account.name(), Secrets.fingerprint(account.password()), account.name());
+    }
+
+    /** Returns the owner of a token for automation. A token whose only role is in one team belongs to that team. */
+    static TokenOwner ofAutomation(RoleBindings access) {
+        if (access.canViewAll() || !access.namespaces().isEmpty() || access.teams().size() != 1) {
+            return GATEWAY;
+        }
+        String team = access.teams().values().iterator().next().name();
+        return new TokenOwner(Type.TEAM, TEAM_PREFIX + team, access.teams().firstKey(), "team " + team);
+    }
+
+    public boolean isGateway() {
+        return type == Type.GATEWAY;
+    }
+
+    public boolean isPerson() {
+        return type == Type.ACCOUNT || type == Type.OIDC_USER;
+    }
+
+    /** Returns whether the viewer may see and revoke this owner's tokens. */
+    boolean isManagedBy(Viewer viewer) {
+        return viewer.access().canManageAccounts()
+                || (isPerson() && name.equals(viewer.name()))
+                || (type == Type.TEAM && viewer.access().allowsInTeam(Role.ADMINISTRATOR, version));
+    }
+}

@@ -1,0 +1,60 @@
+package io.rollcall.server.admin.accounts;
+
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Stores when each API token was last used, at most once an hour. The time has its own record, because the token's
+ * record is a condition of the token's writes, which an update would fail. Thread-safe.
+ */
+public final class TokenUses {
+    private static final Duration INTERVAL = Duration.ofHours(1);
+
+    private final StoredRecords<Use> uses;
+
+    /** While the store is slow, only one of a token's requests waits for it. */
+    private final Set<String> writing = ConcurrentHashMap.newKeySet();
+
+    /** This record is stored as JSON, so renaming a component changes the stored format. */
+    public record Use(Instant at) {}
+
+    /** @throws IOException if the store is unreadable or corrupt */
+    public TokenUses(RecordStore store) throws IOException {
+        uses = new StoredRecords<>(store, Kind.API_TOKEN_USE, Use.class);
+    }
+
+    Optional<Instant> last(String key) {
+        return uses.get(key).map(Use::at);
+    }
+
+    /** Records a use. If the store is unwritable, the time is kept only in memory, so that tokens can still read. */
+    void record(String key, Instant now, Change tokenExists) {
+        Use last = uses.get(key).orElse(null);
+        if ((last == null || !now.isBefore(last.at().plus(INTERVAL))) && writing.add(key)) {
+            try {
+                uses.replaceBestEffort(key, last, new Use(now), List.of(tokenExists));
+            } finally {
+                writing.remove(key);
+            }
+        }
+    }
+
+    /** Returns a change for the transaction that removes the token. Call {@link #forget} after that transaction. */
+    Change removal(String key) throws IOException {
+        return uses.change(key, uses.refresh(key).orElse(null), null);
+    }
+
+    void forget(String key) throws IOException {
+        // A use that could not be stored survives the refresh.
+        uses.refresh(key).ifPresent(cached -> uses.replaceBestEffort(key, cached, null, List.of()));
+    }
+}

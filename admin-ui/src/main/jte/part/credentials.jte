@@ -1,0 +1,9 @@
+@import io.rollcall.server.admin.accounts.IssuedCredential
+@import java.util.List
+@param List<IssuedCredential> credentials
+<%-- The links open new tabs, because the list cannot be computed again once the roles are gone. --%>
+<ul class="credentials" data-testid="credentials">
+    @for(var credential : credentials)
+        <li><a href="${credential.revokePath()}" target="_blank">${credential.name()}</a> <span class="muted">${credential.access()}; created by ${credential.createdBy()}</span></li>
+    @endfor
+</ul>
