@@ -42,6 +42,12 @@ final class ApiTokenCommand {
         @Option(names = "--namespace", paramLabel = "NAME", description = "Grants the role here. Repeatable.")
         private List<String> namespaces = new ArrayList<>();
 
+        @Option(
+                names = "--team",
+                paramLabel = "TEAM",
+                description = "Grants the role in this team, and in its current and future namespaces. Repeatable.")
+        private List<String> teams = new ArrayList<>();
+
         @Option(names = "--all-namespaces", description = "Grants the role in all namespaces.")
         private boolean isGlobal;
 
@@ -60,8 +66,8 @@ final class ApiTokenCommand {
 
         @Override
         void run(AdminClient api) {
-            if (isGlobal != namespaces.isEmpty()) {
-                throw new IllegalArgumentException("give either --namespace or --all-namespaces");
+            if (isGlobal != (namespaces.isEmpty() && teams.isEmpty())) {
+                throw new IllegalArgumentException("give --team or --namespace, or else only --all-namespaces");
             }
             RootGuard.check(file);
             boolean isNew = !Files.exists(file);
@@ -81,6 +87,8 @@ final class ApiTokenCommand {
                     name,
                     "role",
                     role,
+                    "teams",
+                    teams,
                     "namespaces",
                     namespaces,
                     "all_namespaces",
@@ -107,6 +115,7 @@ final class ApiTokenCommand {
         private void requireSame(AdminClient api) {
             Map<String, String> wanted = new HashMap<>();
             (isGlobal ? List.of("*") : namespaces).forEach(namespace -> wanted.put(namespace, role));
+            teams.forEach(team -> wanted.put("team/" + team, role));
             if (api.get("/api-tokens")
                     .path("api_tokens")
                     .valueStream()
@@ -167,9 +176,10 @@ final class ApiTokenCommand {
         }
     }
 
-    /** Returns a token's roles by namespace, where {@code *} stands for all namespaces. */
+    /** Returns a token's roles by namespace or {@code team/NAME}, where {@code *} stands for all namespaces. */
     private static Map<String, String> roles(JsonNode token) {
         Map<String, String> roles = new TreeMap<>();
+        token.at("/access/teams").forEachEntry((team, role) -> roles.put("team/" + team, role.asText()));
         token.at("/access/namespaces").forEachEntry((namespace, role) -> roles.put(namespace, role.asText()));
         Optional.ofNullable(token.at("/access/global_role").textValue()).ifPresent(role -> roles.put("*", role));
         return roles;

@@ -27,6 +27,11 @@ public record Account(
         @Nullable Instant passwordExpiresAt,
         @Nullable String passwordLocation) {
 
+    /** Returns a copy with other roles. It keeps the versions, so it must not be stored. */
+    Account showing(RoleBindings roles) {
+        return new Account(name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation);
+    }
+
     public boolean isPasswordExpired(Instant now) {
         return passwordExpiresAt != null && !now.isBefore(passwordExpiresAt);
     }

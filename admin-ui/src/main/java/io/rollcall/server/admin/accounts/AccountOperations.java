@@ -8,6 +8,7 @@ import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -20,6 +21,14 @@ import java.util.List;
  * users.
  */
 public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActions actions, Clock clock) {
+
+    /** Returns all accounts for display, without their roles in deleted teams. */
+    public List<Account> list(Context ctx) {
+        AdminFacade gateway = Viewer.of(ctx).facade();
+        return accounts.all().stream()
+                .map(account -> account.showing(gateway.withoutDeletedTeams(account.access())))
+                .toList();
+    }
 
     /** Returns an account. Responds with 404 if it does not exist. */
     public Account existing(String name) {

@@ -110,7 +110,7 @@ public record AccountsPage(AccountOperations operations, Pages pages, Clock cloc
                 new AccountsModel(
                         user.user(),
                         user.csrf(),
-                        operations.accounts().all(),
+                        operations.list(ctx),
                         clock.instant(),
                         issued,
                         name,

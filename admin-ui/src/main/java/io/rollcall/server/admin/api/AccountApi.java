@@ -11,8 +11,10 @@ import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.IssuedSecret;
 import io.rollcall.server.admin.accounts.TokenOperations;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +37,8 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
     private static final String ROLE = "role";
     private static final String NAMESPACES = "namespaces";
     private static final String ALL_NAMESPACES = "all_namespaces";
+    private static final String TEAMS = "teams";
+    private static final String ADDITIONAL_ROLES = "additional_roles";
 
     public void register(RoutesConfig routes) {
         routes.get(ACCOUNTS, forManagers(this::listAccounts));
@@ -57,19 +61,19 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
     private void listAccounts(Context ctx) {
         ctx.json(Map.of(
                 "accounts",
-                accountOperations.accounts().all().stream().map(User::of).toList()));
+                accountOperations.list(ctx).stream().map(User::of).toList()));
     }
 
     private void addAccount(Context ctx) {
-        JsonBody body = JsonBody.of(ctx, "user", ROLE, NAMESPACES, ALL_NAMESPACES);
+        JsonBody body = JsonBody.of(ctx, "user", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES);
         String name = body.requiredText("user").toLowerCase(Locale.ROOT);
-        RoleBindings access = access(body);
+        RoleBindings access = access(ctx, body);
         IssuedSecret issued = body.validated("user", () -> accountOperations.add(ctx, name, access));
         ctx.status(HttpStatus.CREATED).json(issued);
     }
 
     private void changeAccess(Context ctx) {
-        RoleBindings access = access(JsonBody.of(ctx, ROLE, NAMESPACES, ALL_NAMESPACES));
+        RoleBindings access = access(ctx, JsonBody.of(ctx, ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES));
         ctx.json(Map.of("credentials", accountOperations.changeAccess(ctx, account(ctx), access)));
     }
 
@@ -90,9 +94,9 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
     }
 
     private void createToken(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(ctx, "name", ROLE, NAMESPACES, ALL_NAMESPACES, "lifetime");
+        JsonBody body = JsonBody.of(ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
-        RoleBindings access = access(body);
+        RoleBindings access = access(ctx, body);
         Duration lifetime = body.number(
                         "lifetime", TokenOperations.MIN_LIFETIME.toSeconds(), TokenOperations.MAX_LIFETIME.toSeconds())
                 .map(Duration::ofSeconds)
@@ -111,17 +115,27 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
         return accountOperations.existing(ctx.pathParam("user"));
     }
 
-    /** RoleBindings to all namespaces has its own field, so that a list that is empty by mistake cannot grant it. */
-    private static RoleBindings access(JsonBody body) {
+    private static RoleBindings access(Context ctx, JsonBody body) {
+        AdminFacade gateway = Viewer.of(ctx).facade();
+        return body.objects(ADDITIONAL_ROLES, ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES).stream()
+                .map(additional -> oneRole(gateway, additional))
+                .reduce(oneRole(gateway, body), RoleBindings::union);
+    }
+
+    /** A role in all namespaces has its own field, so that a list that is empty by mistake cannot grant it. */
+    private static RoleBindings oneRole(AdminFacade gateway, JsonBody body) {
         Role role = Role.withLabel(body.requiredText(ROLE))
                 .orElseThrow(() -> body.invalid(ROLE, "unknown role (expected: viewer, operator or administrator)"));
         List<String> namespaces = body.texts(NAMESPACES);
-        if (body.flag(ALL_NAMESPACES) != namespaces.isEmpty()) {
-            throw body.invalid(NAMESPACES, "either list at least one namespace, or set " + ALL_NAMESPACES + " to true");
+        List<String> teams = body.texts(TEAMS);
+        if (body.flag(ALL_NAMESPACES) != (namespaces.isEmpty() && teams.isEmpty())) {
+            throw body.invalid(
+                    NAMESPACES, "either list at least one namespace or team, or set " + ALL_NAMESPACES + " to true");
         }
-        return namespaces.isEmpty()
+        return body.flag(ALL_NAMESPACES)
                 ? RoleBindings.everywhere(role)
-                : body.validated(NAMESPACES, () -> RoleBindings.in(namespaces, role));
+                : body.validated(NAMESPACES, () -> RoleBindings.in(namespaces, role))
+                        .union(body.validated(TEAMS, () -> gateway.teamRoles(teams, role)));
     }
 
     /** @param mustChangePassword whether the user still has to replace a one-time password */
@@ -155,14 +169,17 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
 
     /**
      * @param globalRole the role in all namespaces, or null if there is none
+     * @param teams the roles in teams, by team name
      * @param namespaces the roles in individual namespaces, by namespace name
      */
-    record Roles(@Nullable String globalRole, SortedMap<String, String> namespaces) {
+    record Roles(@Nullable String globalRole, SortedMap<String, String> teams, SortedMap<String, String> namespaces) {
         static Roles of(RoleBindings access) {
             Role globalRole = access.everywhere();
             SortedMap<String, String> namespaces = new TreeMap<>();
             access.namespaces().forEach((name, role) -> namespaces.put(name, role.label()));
-            return new Roles(globalRole == null ? null : globalRole.label(), namespaces);
+            SortedMap<String, String> teams = new TreeMap<>();
+            access.teams().forEach((id, team) -> teams.put(team.name(), team.role().label()));
+            return new Roles(globalRole == null ? null : globalRole.label(), teams, namespaces);
         }
     }
 }

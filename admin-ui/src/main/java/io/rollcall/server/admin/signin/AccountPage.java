@@ -11,6 +11,7 @@ import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,7 +89,7 @@ public record AccountPage(
                 new AccountForm(
                         session.user(),
                         session.csrf(),
-                        session.access().describe(),
+                        Viewer.of(ctx).facade().withoutDeletedTeams(session.access()).describe(),
                         session.hasPassword(),
                         refusal));
     }

@@ -879,14 +879,25 @@ components:
         member: {type: string, description: "The certificate's holder, such as alpha/node/7."}
         serial: {type: string, description: The serial number in hex.}
         reason: {type: string, minLength: 1, maxLength: 200}
+    NewRole:
+      type: object
+      additionalProperties: false
+      required: [role]
+      properties:
+        role: {$ref: "#/components/schemas/Role"}
+        teams: {type: array, items: {type: string}, description: The names of existing teams.}
+        namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
+        all_namespaces: {type: boolean, default: false}
     NewAccess:
       type: object
       additionalProperties: false
       required: [role]
       properties:
         role: {$ref: "#/components/schemas/Role"}
-        namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
+        teams: {type: array, items: {type: string}, description: The names of existing teams.}
+        namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
         all_namespaces: {type: boolean, default: false}
+        additional_roles: {type: array, items: {$ref: "#/components/schemas/NewRole"}}
     NewAccount:
       type: object
       additionalProperties: false
@@ -894,8 +905,10 @@ components:
       properties:
         user: {type: string}
         role: {$ref: "#/components/schemas/Role"}
-        namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
+        teams: {type: array, items: {type: string}, description: The names of existing teams.}
+        namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
         all_namespaces: {type: boolean, default: false}
+        additional_roles: {type: array, items: {$ref: "#/components/schemas/NewRole"}}
     TokenRevocation:
       type: object
       additionalProperties: false
@@ -908,8 +921,10 @@ components:
       properties:
         name: {type: string}
         role: {$ref: "#/components/schemas/Role"}
-        namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
+        teams: {type: array, items: {type: string}, description: The names of existing teams.}
+        namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
         all_namespaces: {type: boolean, default: false}
+        additional_roles: {type: array, items: {$ref: "#/components/schemas/NewRole"}}
         lifetime: {type: integer, minimum: 86400, maximum: 31622400, default: 7776000}
     Role: {type: string, enum: [viewer, operator, administrator]}
 
@@ -1468,11 +1483,12 @@ components:
         must_change_password: {type: boolean}
     Access:
       type: object
-      required: [global_role, namespaces]
+      required: [global_role, teams, namespaces]
       properties:
         global_role:
           oneOf: [{$ref: "#/components/schemas/Role"}, {type: "null"}]
           description: The role in all namespaces.
+        teams: {type: object, additionalProperties: {$ref: "#/components/schemas/Role"}}
         namespaces: {type: object, additionalProperties: {$ref: "#/components/schemas/Role"}}
     RemainingCredentials:
       type: object
