@@ -14,7 +14,7 @@
     <form class="form" method="post">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         @if(model.isNew())
-        @template.part.field(name = "name", label = "Name", value = model.name(), hint = "Lowercase letters, digits and hyphens, such as orders-raft", isRequired = true)
+        @template.part.field(name = "name", label = "Name", value = model.name(), hint = model.nameHint(), isRequired = true)
         @else
         <input type="hidden" name="version" value="${model.version()}">
         @endif
@@ -24,6 +24,7 @@
         @endif
         <label class="confirm"><input type="checkbox" name="certificate_only" value="yes" checked="${fields.certificateOnlyDiscovery()}" aria-describedby="certificate-only-hint"> Allow discovery without a token</label>
         <span class="small" id="certificate-only-hint">xDS clients then need only a certificate to list the nodes.</span>
+        @if(model.teams().isEmpty())
         <details class="options" open="${fields.hasKubernetesRule()}">
             <summary>Kubernetes rule</summary>
             <div class="form">
@@ -40,6 +41,7 @@
                 <span class="small" id="jwks_ca-hint">The PEM certificates that verify the JWKS URL. If empty, the JVM's trust store is used.</span>
             </div>
         </details>
+        @endif
         <button class="button primary" type="submit">${model.isNew() ? "Create namespace" : "Save settings"}</button>
     </form>
     @endif

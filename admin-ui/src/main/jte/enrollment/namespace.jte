@@ -37,6 +37,6 @@
         @if(model.mayConfigure())
             <p class="actions"><a class="button" id="configure" href="/namespaces/${name}/configure">Configure…</a></p>
         @else
-            <p class="small">Only an administrator of all namespaces can change these settings.</p>
+            <p class="small">Only an administrator of all namespaces, or of the namespace's team, can change these settings.</p>
         @endif
     </section>

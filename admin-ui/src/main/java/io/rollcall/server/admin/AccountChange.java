@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * An administrator's change to an account or an API token. The audit log keeps these actions in their own chain, so
+ * An administrator's change to an account, a team or an API token. The audit log keeps these actions in their own chain, so
  * that no tenant can displace their records.
  */
 public enum AccountChange {
@@ -13,6 +13,9 @@ public enum AccountChange {
     CHANGE_ACCOUNT,
     RESET_PASSWORD,
     REMOVE_ACCOUNT,
+    CREATE_TEAM,
+    CONFIGURE_TEAM,
+    DELETE_TEAM,
     CREATE_API_TOKEN,
     REVOKE_API_TOKEN;
 

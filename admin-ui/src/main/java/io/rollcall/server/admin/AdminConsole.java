@@ -35,6 +35,8 @@ import io.rollcall.server.admin.actions.ManagedNamespacePage;
 import io.rollcall.server.admin.actions.NamespaceSettingsPage;
 import io.rollcall.server.admin.actions.NodeActionPages;
 import io.rollcall.server.admin.actions.NodeActions;
+import io.rollcall.server.admin.actions.TeamOperations;
+import io.rollcall.server.admin.actions.TeamPages;
 import io.rollcall.server.admin.api.AccountApi;
 import io.rollcall.server.admin.api.ApplyApi;
 import io.rollcall.server.admin.api.ConsoleJson;
@@ -47,6 +49,7 @@ import io.rollcall.server.admin.api.NodeApi;
 import io.rollcall.server.admin.api.OpenApiDocument;
 import io.rollcall.server.admin.api.OperationApi;
 import io.rollcall.server.admin.api.SecurityApi;
+import io.rollcall.server.admin.api.TeamApi;
 import io.rollcall.server.admin.connect.ConnectPage;
 import io.rollcall.server.admin.enrollment.JoinTokensPage;
 import io.rollcall.server.admin.events.EventsPage;
@@ -203,6 +206,7 @@ public final class AdminConsole implements AutoCloseable {
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);
         AccountOperations accountOperations = new AccountOperations(accounts, tokens, actions, clock);
         TokenOperations tokenOperations = new TokenOperations(tokens, sessions, actions, clock);
+        TeamOperations teams = new TeamOperations(accounts, tokens, settings.get(Setting.OIDC_ROLES));
         ActionPage action = new ActionPage(pages, actions);
 
         ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints, tenants);
@@ -240,6 +244,7 @@ public final class AdminConsole implements AutoCloseable {
             new NodeActionPages(action, nodeActions).register(config.routes);
             new ActionPages(action).register(config.routes);
             new DeleteNamespacePage(action).register(config.routes);
+            new TeamPages(teams, action).register(config.routes);
             new BlockPages(action).register(config.routes);
             new NamespaceSettingsPage(pages, actions, clock).register(config.routes);
             new EventsPage(pages, clock).register(config.routes);
@@ -252,6 +257,7 @@ public final class AdminConsole implements AutoCloseable {
             }
             new NamespaceApi(clock).register(config.routes);
             new ManagedNamespaceApi(actions, clock).register(config.routes);
+            new TeamApi(teams, actions).register(config.routes);
             new ApplyApi(actions).register(config.routes);
             new JoinTokenApi(actions, clock).register(config.routes);
             new NodeApi(nodeActions).register(config.routes);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.text.Consequences;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Implements {@code rollcall namespace delete}. */
 @Command(
@@ -18,12 +19,18 @@ import picocli.CommandLine.Command;
         })
 final class DeleteNamespaceCommand extends NamespacedCommand.Destructive {
 
+    @Option(
+            names = "--force",
+            description = "Deletes a team's namespace even if it still expects members with disks."
+                    + " Without this option, the command names them and fails.")
+    private boolean force;
+
     @Override
     void run(AdminClient api) {
         String path = path();
         confirmation.require(
                 output, "Delete the namespace " + namespace + "?", Consequences.OF_DELETING_A_NAMESPACE, namespace);
-        JsonNode result = api.send("DELETE", path, Map.of("confirm", namespace, "reason", reason));
+        JsonNode result = api.send("DELETE", path, Map.of("confirm", namespace, "reason", reason, "force", force));
         output.print(
                 Json.fields(result),
                 "namespace " + namespace

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "2:invalid arguments, or a change was not confirmed",
             "3:no gateway is reachable",
             "4:the credentials are invalid or were refused",
-            "5:the node, namespace or token was not found, or there is no leader",
+            "5:the node, namespace, team or token was not found, or there is no leader",
             "6:doctor found a problem, or a checked cluster is not healthy",
             "7:the server that 'run' started has failed",
             "70:internal error",
@@ -57,6 +57,7 @@ public final class Main {
         COMMANDS.put("cluster", ClusterCommand.class);
         COMMANDS.put("xds", XdsCommand.class);
         COMMANDS.put("namespace", NamespaceCommand.class);
+        COMMANDS.put("team", TeamCommand.class);
         COMMANDS.put("join-token", JoinTokenCommand.class);
         COMMANDS.put("api-token", ApiTokenCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);

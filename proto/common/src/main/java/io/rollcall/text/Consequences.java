@@ -27,6 +27,10 @@ public final class Consequences {
                     + " the configuration: remove them there, or they apply to the next namespace of this name.",
             "The audit records are kept, and only users with a role in all namespaces can see them.");
 
+    public static final List<String> OF_DELETING_A_TEAM = List.of(
+            "All roles in the team end, and its API tokens stop working. This cannot be undone.",
+            "Its prefix is no longer reserved. A new team of the same name inherits nothing.");
+
     public static final String OF_FORCING_A_ROTATION =
             "Until an outdated node has renewed, its connections with other nodes may fail.";
 

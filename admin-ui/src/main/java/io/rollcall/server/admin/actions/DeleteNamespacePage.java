@@ -8,6 +8,7 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.text.Consequences;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Serves {@code /namespaces/{name}/delete}, on which an administrator confirms a deletion by typing the name. */
 public record DeleteNamespacePage(ActionPage page) {
@@ -18,7 +19,8 @@ public record DeleteNamespacePage(ActionPage page) {
         routes.post(PATH, ctx -> {
             ActionForm form = form(ctx);
             String name = ctx.pathParam("name");
-            Operation<Boolean> operation = RegistryOperations.deleteNamespace(name);
+            boolean force = "yes".equals(ctx.formParam("confirmed"));
+            Operation<Boolean> operation = RegistryOperations.deleteNamespace(Viewer.of(ctx), name, force);
             page.actions().requireRole(ctx, operation);
             if (Parameters.formValue(ctx, "confirm").equals(name)) {
                 page.execute(ctx, form, operation);
@@ -32,12 +34,14 @@ public record DeleteNamespacePage(ActionPage page) {
         Viewer viewer = Viewer.of(ctx);
         String name = RegistryOperations.servedOrStoredNamespace(viewer, ctx.pathParam("name"));
         Optional<ManagedNamespace> managed = viewer.facade().enrollment().namespace(name);
+        Optional<String> warning = viewer.facade().enrollment().deletionWarning(name);
         return new ActionForm(
                         "Delete the namespace " + name + "?",
-                        Consequences.OF_DELETING_A_NAMESPACE,
+                        Stream.concat(warning.stream(), Consequences.OF_DELETING_A_NAMESPACE.stream()).toList(),
                         "Delete namespace",
                         "/namespaces")
                 .withFields(new ActionForm.Field("confirm", "Namespace name", "", "Type " + name + " to confirm."))
+                .withConfirmation(warning.isPresent() ? "Delete despite the members with disks" : "")
                 .withVersion(managed.map(ManagedNamespace::id).orElse(""));
     }
 }

@@ -6,6 +6,7 @@ import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.viewer.Delegation;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Role;
@@ -40,12 +41,13 @@ public final class EnrollmentOperations {
                 new UserAction("create-namespace", name + ": " + describe(settings, own.values()) + lifetime),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings, own, idleTime));
+                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings, own, idleTime))
+                .with(viewer.facade().enrollment().delegation(name, Delegation.fields(own, settings, idleTime)));
     }
 
     /** @param previous the namespace as the user saw it */
     public static Operation<Done> configureNamespace(
-            NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
+            Viewer viewer, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         String before = describe(
                 issuing == null
                         ? null
@@ -58,7 +60,8 @@ public final class EnrollmentOperations {
                 new UserAction("configure-namespace", previous.name(), details),
                 Role.ADMINISTRATOR,
                 EnrollmentFacade.scope(previous, changes, issuing),
-                (gateway, actor, reason) -> gateway.enrollment().configureNamespace(actor, previous, changes, issuing));
+                (gateway, actor, reason) -> gateway.enrollment().configureNamespace(actor, previous, changes, issuing))
+                .with(viewer.facade().enrollment().delegation(previous.name(), Delegation.fields(previous, changes, issuing)));
     }
 
     /** See {@link EnrollmentFacade#rotateCa}. */

@@ -15,11 +15,11 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -33,7 +33,7 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
     public void register(RoutesConfig routes) {
         routes.get(CREATE, ctx -> {
             String policy = Viewer.of(ctx).facade().enrollment().defaults().get(Setting.BOOTSTRAP_POLICY);
-            show(ctx, "", SettingsFields.of(IssuanceRules.DEFAULT, policy), "", "");
+            show(ctx, suggestedPrefix(ctx), SettingsFields.of(IssuanceRules.DEFAULT, policy), "", "");
         });
         routes.post(CREATE, ctx -> {
             String name = Parameters.formValue(ctx, "name");
@@ -60,8 +60,28 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
                 ctx,
                 namespace.name(),
                 version(namespace),
-                settings -> EnrollmentOperations.configureNamespace(record, NamespaceSettings.NONE, settings),
+                settings -> EnrollmentOperations.configureNamespace(
+                        Viewer.of(ctx), record, NamespaceSettings.NONE, withHiddenRule(ctx, settings, namespace)),
                 EnrollmentLinks.settings(namespace.name()));
+    }
+
+    private static String suggestedPrefix(Context ctx) {
+        List<String> own = Viewer.of(ctx).access().teamsWith(Role.ADMINISTRATOR);
+        String team = new Parameters(ctx).text("team");
+        if (team.isEmpty()) {
+            return own.size() == 1 ? own.get(0) + "-" : "";
+        }
+        return team + "-";
+    }
+
+    /** A team's form has no fields for the Kubernetes rule, and must not remove that rule. */
+    private static IssuanceRules withHiddenRule(Context ctx, IssuanceRules submitted, ManagedNamespace namespace) {
+        return Viewer.isGlobalAdministrator(ctx) || submitted.kubernetes() != null
+                ? submitted
+                : new IssuanceRules(
+                        submitted.credentialLifetime(),
+                        submitted.certificateOnlyDiscovery(),
+                        namespace.settings().kubernetes());
     }
 
     private static String version(ManagedNamespace namespace) {
@@ -98,8 +118,11 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
 
     private void show(Context ctx, String name, SettingsFields fields, String version, String refusal) {
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        List<String> teams = Viewer.isGlobalAdministrator(ctx)
+                ? List.of()
+                : Viewer.of(ctx).access().teamsWith(Role.ADMINISTRATOR);
         SettingsModel model =
-                new SettingsModel(name, fields, version, csrf, obstacle(Viewer.of(ctx), version.isEmpty()), refusal);
+                new SettingsModel(name, teams, fields, version, csrf, obstacle(Viewer.of(ctx), name, version.isEmpty()), refusal);
         pages.renderStatic(
                 ctx,
                 model.isNew() ? "Create a namespace" : "Configure " + name,
@@ -108,9 +131,10 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
                 model);
     }
 
-    private static String obstacle(Viewer viewer, boolean isNew) {
-        if (!viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
-            return "Only an administrator of all namespaces can create and configure namespaces.";
+    private static String obstacle(Viewer viewer, String name, boolean isNew) {
+        if (isNew ? !viewer.access().canCreateNamespaces() : !viewer.facade().enrollment().mayManage(name)) {
+            return "Only an administrator of all namespaces can create and configure namespaces."
+                    + " A team's administrators can do so for their team.";
         }
         return isNew && !viewer.facade().enrollment().isEnabled()
                 ? "This gateway has no master key, so it cannot issue credentials. Set master-key-file and restart the"

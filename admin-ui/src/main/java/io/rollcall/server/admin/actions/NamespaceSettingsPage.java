@@ -78,7 +78,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         FormVersion.requireCurrent(ctx, version(namespace));
         try {
             NamespaceSettings changes = submitted(ctx, namespace.settings().values());
-            actions.perform(ctx, EnrollmentOperations.configureNamespace(namespace, changes, null), "");
+            actions.perform(ctx, EnrollmentOperations.configureNamespace(Viewer.of(ctx), namespace, changes, null), "");
             ctx.redirect(EnrollmentLinks.settings(namespace.name()) + "#saved", HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
             show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), "Nothing was changed: " + e.getMessage() + ".");
@@ -128,7 +128,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         AdminFacade facade = viewer.facade();
         Optional<EnrollmentModel> enrollment = facade.enrollment()
                 .namespace(name)
-                .map(managed -> new EnrollmentModel(managed, facade.rows(detail), viewer.access(), clock.instant()));
+                .map(managed -> new EnrollmentModel(managed, facade.rows(detail), viewer.access(), facade.enrollment().mayManage(name), clock.instant()));
         Cards cards = new Cards(detail.summary(), enrollment, viewer.access().allows(Role.OPERATOR, name));
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces/" + name, "rollcall namespace show " + name);
         return NamespaceTabs.view(

@@ -13,6 +13,7 @@ import io.rollcall.server.admin.viewer.RegistryFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.identity.NamespaceName;
+import java.util.List;
 
 /** The operations that change the registry of nodes or the gateway cluster. */
 public final class RegistryOperations {
@@ -51,12 +52,13 @@ public final class RegistryOperations {
     }
 
     /** See {@link EnrollmentFacade#deleteNamespace}. */
-    public static Operation<Boolean> deleteNamespace(String namespace) {
+    public static Operation<Boolean> deleteNamespace(Viewer viewer, String namespace, boolean force) {
         return new Operation<>(
-                new UserAction("delete-namespace", namespace, namespace),
+                new UserAction("delete-namespace", namespace, namespace + (force ? ", forced" : "")),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.enrollment().deleteNamespace(actor, namespace));
+                viewer.facade().enrollment().delegation(namespace, List.of()),
+                (gateway, actor, reason) -> gateway.enrollment().deleteNamespace(actor, namespace, force));
     }
 
     /** Returns a lost or stopped gateway. Responds with 404 if there is none with this id. */

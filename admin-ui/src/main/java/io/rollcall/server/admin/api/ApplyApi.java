@@ -9,6 +9,7 @@ import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
+import io.rollcall.server.admin.viewer.Delegation;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -55,7 +56,9 @@ public record ApplyApi(AuditedActions actions) {
     }
 
     private Result applyInTurn(Context ctx, String name) throws IOException, ChangeRefusedException {
-        actions.requireGatewayAdministrator(ctx, "apply namespaces");
+        if (!Viewer.of(ctx).access().canCreateNamespaces()) {
+            actions.requireGatewayAdministrator(ctx, "apply namespaces");
+        }
         if (ctx.bodyAsBytes().length < LARGE_BODY_BYTES) {
             return apply(ctx, name);
         }
@@ -79,6 +82,7 @@ public record ApplyApi(AuditedActions actions) {
         boolean trustOnly = "true".equals(ctx.queryParam("trust_only"));
         NamespaceDefinition definition = definition(name, JsonBody.of(ctx, "definition", "files"));
         EnrollmentFacade namespaces = Viewer.of(ctx).facade().enrollment();
+        actions.requireRole(ctx, operation(namespaces, definition, trustOnly, name));
         if (trustOnly && !namespaces.exists(name)) {
             throw Viewer.noSuchNamespace();
         }
@@ -93,13 +97,19 @@ public record ApplyApi(AuditedActions actions) {
             KubernetesRule rule = IssuanceRules.DEFAULT.with(managed).kubernetes();
             details += " (" + (rule == null ? "no Kubernetes rule" : EnrollmentOperations.describe(rule)) + ")";
         }
-        Operation<Result> operation = new Operation<>(
+        return actions.perform(ctx, operation(namespaces, definition, trustOnly, details), "");
+    }
+
+    private static Operation<Result> operation(
+            EnrollmentFacade namespaces, NamespaceDefinition definition, boolean trustOnly, String details) {
+        String name = definition.name().value();
+        return new Operation<>(
                 new UserAction("apply-namespace", name, details),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
+                namespaces.delegation(name, Delegation.fields(definition)),
                 (gateway, actor, reason) ->
                         gateway.enrollment().applyNamespace(actor, definition, trustOnly, Step.STORE));
-        return actions.perform(ctx, operation, "");
     }
 
     private static NamespaceDefinition definition(String name, JsonBody body) {

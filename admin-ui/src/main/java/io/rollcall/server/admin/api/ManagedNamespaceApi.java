@@ -67,7 +67,8 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
             actions.perform(ctx, creation, "");
             ctx.status(HttpStatus.CREATED);
         }
-        ctx.json(NamespaceJson.managed(Viewer.of(ctx).managedNamespace(name), facade, clock.instant())
+        Viewer owner = Viewer.of(ctx).refreshed();
+        ctx.json(NamespaceJson.managed(owner.managedNamespace(name), owner.facade().enrollment(), clock.instant())
                 .put("changed", isNew));
     }
 
@@ -80,7 +81,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         IssuanceRules issuing = ISSUING.stream().anyMatch(body::has)
                 ? settings(body, requested(ctx).settings())
                 : null;
-        Operation<?> change = EnrollmentOperations.configureNamespace(previous, own(body), issuing);
+        Operation<?> change = EnrollmentOperations.configureNamespace(Viewer.of(ctx), previous, own(body), issuing);
         String reason = body.optionalReason();
         actions.requireRole(ctx, change);
         EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
@@ -167,9 +168,9 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
     }
 
     private void delete(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(ctx, "confirm", JsonBody.REASON);
+        JsonBody body = JsonBody.of(ctx, "confirm", "force", JsonBody.REASON);
         String name = RegistryOperations.servedOrStoredNamespace(Viewer.of(ctx), ctx.pathParam("name"));
-        Operation<Boolean> operation = RegistryOperations.deleteNamespace(name);
+        Operation<Boolean> operation = RegistryOperations.deleteNamespace(Viewer.of(ctx), name, body.flag("force"));
         actions.requireRole(ctx, operation);
         if (!body.requiredText("confirm").equals(name)) {
             throw body.invalid("confirm", "invalid value (expected: the namespace's name, " + name + ")");

@@ -20,6 +20,7 @@ import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Team;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ final class NamespaceJson {
                 .isPresent();
         JsonObject json = new JsonObject()
                 .put("name", namespace.name())
+                .put("team", enrollment.teamOf(namespace.name()).map(Team::name))
                 .put("managed", enrollment.namespace(namespace.name()).isPresent())
                 .put("imported", isImported);
         return withCluster(json, namespace)

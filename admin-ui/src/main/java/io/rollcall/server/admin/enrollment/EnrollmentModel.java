@@ -3,7 +3,6 @@ package io.rollcall.server.admin.enrollment;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.time.Instant;
@@ -15,9 +14,10 @@ import java.util.List;
  *
  * @param nodes the namespace's node list
  * @param access the signed-in user's roles
+ * @param mayConfigure whether the user may change the credential settings, and delete the namespace
  * @param now the time of rendering
  */
-public record EnrollmentModel(ManagedNamespace namespace, List<NodeRow> nodes, RoleBindings access, Instant now) {
+public record EnrollmentModel(ManagedNamespace namespace, List<NodeRow> nodes, RoleBindings access, boolean mayConfigure, Instant now) {
 
     public String name() {
         return namespace.name();
@@ -25,10 +25,6 @@ public record EnrollmentModel(ManagedNamespace namespace, List<NodeRow> nodes, R
 
     public boolean mayAdminister() {
         return access.allows(Role.ADMINISTRATOR, name());
-    }
-
-    public boolean mayConfigure() {
-        return access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
     }
 
     public boolean isRotating() {

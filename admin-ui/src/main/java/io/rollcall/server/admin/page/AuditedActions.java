@@ -16,6 +16,7 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.state.Team;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +32,7 @@ public final class AuditedActions {
 
     private static final Logger log = LoggerFactory.getLogger(AuditedActions.class);
 
-    /** How often a user may perform one type of action within {@link #WINDOW}, except for a global administrator. */
+    /** How often a user or team may perform one type of action within {@link #WINDOW}, except for a global administrator. */
     private static final int MAX_ACTIONS = 100;
 
     private static final Duration WINDOW = Duration.ofMinutes(10);
@@ -48,11 +49,13 @@ public final class AuditedActions {
     /** Refuses an operation with 403, and records the refusal, unless the user has its role. */
     public void requireRole(Context ctx, Operation<?> operation) {
         Viewer viewer = Viewer.of(ctx);
-        if (!viewer.access().allows(operation.role(), operation.scope())) {
+        if (!viewer.access().allows(operation.role(), operation.scope())
+                && operation.delegation().team() == null) {
             throw forbidden(
                     ctx,
                     recorded(viewer, operation, ""),
-                    RoleBindings.missingRoleMessage(operation.role(), operation.scope()));
+                    RoleBindings.missingRoleMessage(operation.role(), operation.scope())
+                            + operation.delegation().hint());
         }
     }
 
@@ -64,6 +67,10 @@ public final class AuditedActions {
     public <T> T perform(Context ctx, Operation<T> operation, String reason) throws ChangeRefusedException {
         requireRole(ctx, operation);
         Viewer viewer = Viewer.of(ctx);
+        Team team = operation.delegation().team();
+        if (team != null) { // A team can create API tokens, each of which has a user's limit.
+            limitRate(ctx, viewer.name(), recorded(viewer, operation, reason), "team " + team.id(), "your team has");
+        }
         return execute(ctx, recorded(viewer, operation, reason), () -> {
             // Writing the audit record can be slow, and changes to the registry ignore the actor's conditions.
             if (!viewer.isValid().getAsBoolean()) {
@@ -141,12 +148,7 @@ public final class AuditedActions {
     public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
             throws E {
         String address = ctx.req().getRemoteAddr();
-        if (!Viewer.isGlobalAdministrator(ctx)
-                && counts.get(userAction.name() + " " + CallerNames.principal(user)).incrementAndGet() > MAX_ACTIONS) {
-            audit.actionRefused(user, address, userAction, RefusalReason.TOO_MANY_ACTIONS);
-            throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + MAX_ACTIONS
-                    + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");
-        }
+        limitRate(ctx, user, userAction, CallerNames.principal(user), "you have");
         try {
             audit.recordAction(user, address, userAction);
         } catch (IOException e) {
@@ -179,6 +181,16 @@ public final class AuditedActions {
             if (!isDone) {
                 audit.actionRefused(user, address, userAction, RefusalReason.FAILED);
             }
+        }
+    }
+
+    /** @param party the user or team whose actions are counted */
+    private void limitRate(Context ctx, String user, UserAction action, String party, String subject) {
+        if (!Viewer.isGlobalAdministrator(ctx)
+                && counts.get(action.name() + " " + party).incrementAndGet() > MAX_ACTIONS) {
+            audit.actionRefused(user, ctx.req().getRemoteAddr(), action, RefusalReason.TOO_MANY_ACTIONS);
+            throw new TooManyRequestsResponse("Nothing was changed: " + subject + " performed this action "
+                    + MAX_ACTIONS + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");
         }
     }
 

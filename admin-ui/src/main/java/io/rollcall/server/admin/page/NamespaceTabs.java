@@ -2,19 +2,28 @@ package io.rollcall.server.admin.page;
 
 import com.google.common.collect.Lists;
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.Team;
+import java.util.Optional;
 
 /**
  * The heading that the tabs of a namespace share.
  *
+ * @param team the namespace's team, if the user may open that team's page
  * @param current the label of the tab that is shown
  */
-public record NamespaceTabs(String name, boolean isManaged, String current) {
+public record NamespaceTabs(String name, Optional<String> team, boolean isManaged, String current) {
 
     public static View view(Viewer viewer, NamespaceSummary shown, String tab, ApiEquivalent api, Part... content) {
         String name = shown.name();
         boolean isManaged = viewer.facade().enrollment().namespace(name).isPresent();
-        Part heading = new Part("namespace-tabs", "namespace/tabs.jte", new NamespaceTabs(name, isManaged, tab));
+        Optional<String> team = viewer.facade()
+                .enrollment()
+                .teamOf(name)
+                .filter(owner -> viewer.access().allowsInTeam(Role.VIEWER, owner.id()))
+                .map(Team::name);
+        Part heading = new Part("namespace-tabs", "namespace/tabs.jte", new NamespaceTabs(name, team, isManaged, tab));
         String events = "/api/v1/namespaces/" + name + "/events";
         return new View(
                 tab + " of " + name, "ns:" + name, events, shown.revision(), api, Lists.asList(heading, content));

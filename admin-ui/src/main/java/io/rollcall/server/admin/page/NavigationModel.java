@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.page;
 
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import java.util.List;
 
 /**
@@ -16,6 +17,7 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
             new Entry("security", "/security", "Security"),
             new Entry("gateways", "/gateways", "Gateways"),
             new Entry("connect", "/connect", "Connect a node"),
+            new Entry("teams", "/teams", "Teams"),
             new Entry("users", "/accounts", "Users"),
             new Entry("tokens", "/api-tokens", "Tokens"),
             new Entry("account", "/account", "Account"));
@@ -35,10 +37,11 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
         }
     }
 
-    static NavigationModel of(boolean isClustered, boolean managesAccounts, String active, List<NamespaceSummary> namespaces) {
+    static NavigationModel of(boolean isClustered, RoleBindings access, String active, List<NamespaceSummary> namespaces) {
         List<Entry> entries = ALL.stream()
                 .filter(entry -> isClustered || !entry.key().equals("gateways"))
-                .filter(entry -> managesAccounts || !entry.key().equals("users"))
+                .filter(entry -> access.canViewAll() || !access.teams().isEmpty() || !entry.key().equals("teams"))
+                .filter(entry -> access.canManageAccounts() || !entry.key().equals("users"))
                 .toList();
         long nodes = namespaces.stream().mapToLong(NamespaceSummary::nodes).sum();
         return new NavigationModel(entries, active, namespaces.size(), nodes);

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.page;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.Delegation;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
@@ -14,9 +15,18 @@ import java.io.IOException;
  *
  * @param action the content of the audit record
  * @param scope the namespace in which the user needs the role, or {@link NamespaceName#GATEWAY} for all namespaces
+ * @param delegation can permit the operation to a team's administrator who lacks the role in the scope
  * @param <T> the type of the result
  */
-public record Operation<T>(UserAction action, Role role, String scope, Effect<T> effect) {
+public record Operation<T>(UserAction action, Role role, String scope, Delegation delegation, Effect<T> effect) {
+
+    public Operation(UserAction action, Role role, String scope, Effect<T> effect) {
+        this(action, role, scope, Delegation.NONE, effect);
+    }
+
+    public Operation<T> with(Delegation toTeam) {
+        return new Operation<>(action, role, scope, toTeam, effect);
+    }
 
     /** Applies the change. The facade argument enforces the user's permissions. */
     @FunctionalInterface

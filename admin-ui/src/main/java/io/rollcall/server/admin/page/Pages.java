@@ -140,7 +140,7 @@ public final class Pages {
     }
 
     private RenderedPart navigation(AdminFacade facade, String active) {
-        return render(new Part("nav", "part/nav.jte", NavigationModel.of(isClustered, facade.access().canManageAccounts(), active, facade.namespaces())));
+        return render(new Part("nav", "part/nav.jte", NavigationModel.of(isClustered, facade.access(), active, facade.namespaces())));
     }
 
     /** A gateway that is behind shows only an error page, which needs no banner. */

@@ -111,6 +111,10 @@ public final class AdminFacade {
                 .reduce(RoleBindings.NONE, RoleBindings::union);
     }
 
+    public TeamFacade teams() {
+        return new TeamFacade(backend, access);
+    }
+
     public OverviewFacade overview() {
         return new OverviewFacade(
                 backend.registry(),

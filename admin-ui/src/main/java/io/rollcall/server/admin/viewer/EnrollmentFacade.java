@@ -12,6 +12,7 @@ import io.rollcall.server.tenant.deletion.IdleRule;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
+import io.rollcall.server.tenant.state.Administrator;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -23,15 +24,20 @@ import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Team;
+import io.rollcall.server.tenant.state.Teams;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +52,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EnrollmentFacade {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentFacade.class);
+    private static final int MAX_NAMED_MEMBERS = 20;
 
     private final Enrollment enrollment;
     private final NamespaceDeleter deleter;
@@ -120,18 +127,63 @@ public final class EnrollmentFacade {
         }
     }
 
-    /** See {@link NamespaceEditor#apply}. Requires an administrator of all namespaces. */
+    /** Returns the team that a namespace's record names. */
+    public Optional<Team> teamOf(String namespace) {
+        return record(namespace).map(NamespaceRecord::team).flatMap(enrollment.state().teams()::findById);
+    }
+
+    /** Decides whether a role in a team lets the user create or delete the namespace, and set these fields. */
+    public Delegation delegation(String namespace, Collection<String> fields) {
+        if (access.teamsWith(Role.ADMINISTRATOR).isEmpty()) {
+            return Delegation.NONE;
+        }
+        Teams teams = enrollment.state().teams();
+        Optional<NamespaceRecord> existing = namespaces().records().find(namespace);
+        Optional<Team> owner = existing.isPresent()
+                ? existing.map(NamespaceRecord::team).flatMap(teams::findById)
+                : Team.prefixOf(namespace).flatMap(teams::find);
+        return Delegation.of(
+                access,
+                owner.filter(team -> access.allowsInTeam(Role.ADMINISTRATOR, team.id())),
+                existing.map(NamespaceRecord::external).isPresent(),
+                fields);
+    }
+
+    /** Returns whether the user may change a namespace's credential settings, and delete it. */
+    public boolean mayManage(String namespace) {
+        return access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)
+                || delegation(namespace, List.of()).team() != null;
+    }
+
+    /**
+     * Requires an administrator of the scope, or a delegation. A delegated write requires that the team still exists, so
+     * a gateway whose cache is behind cannot let it reach the next team of that name.
+     */
+    private Administrator authorize(Actor actor, String scope, Supplier<Delegation> delegation)
+            throws ChangeRefusedException {
+        Team team = access.canCreateNamespaces() && !access.allows(Role.ADMINISTRATOR, scope)
+                ? delegation.get().team()
+                : null;
+        if (team == null) {
+            access.require(Role.ADMINISTRATOR, scope);
+            return actor.administrator();
+        }
+        return actor.administrator().requiring(enrollment.state().teams().condition(team));
+    }
+
+    /** See {@link NamespaceEditor#apply}. Requires an administrator of all namespaces, or a {@link #delegation}. */
     public NamespaceEditor.Result applyNamespace(
             Actor actor, NamespaceDefinition definition, boolean trustOnly, NamespaceEditor.Step last)
             throws IOException, ChangeRefusedException {
-        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        Administrator by = authorize(
+                actor, NamespaceName.GATEWAY, () -> delegation(definition.name().value(), Delegation.fields(definition)));
         try {
             NamespaceEditor editor = enrollment.editor();
             if (definition instanceof NamespaceDefinition.External external) {
-                return editor.apply(actor.administrator(), external, trustOnly, last, deleter::requireAvailable);
+                return editor.apply(by, external, trustOnly, last, deleter::requireAvailable);
             }
             NamespaceEditor.Result result = editor.applyManaged(
-                    actor.administrator(),
+                    by,
                     (NamespaceDefinition.Managed) definition,
                     trustOnly,
                     last,
@@ -157,19 +209,23 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * See {@link NamespaceEditor#configure}. Requires an administrator of the change's {@link #scope}.
+     * See {@link NamespaceEditor#configure}. Requires an administrator of the change's {@link #scope}, or a
+     * {@link #delegation}.
      *
      * @param previous the namespace as the user saw it
      */
     public void configureNamespace(
             Actor actor, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing)
             throws IOException, ChangeRefusedException {
-        access.require(Role.ADMINISTRATOR, scope(previous, changes, issuing));
+        Administrator by = authorize(
+                actor,
+                scope(previous, changes, issuing),
+                () -> delegation(previous.name(), Delegation.fields(previous, changes, issuing)));
         try {
             if (issuing != null) {
                 requireUsableRule(Objects.requireNonNull(previous.issued()).settings(), issuing);
             }
-            enrollment.editor().configure(actor.administrator(), previous, changes, issuing);
+            enrollment.editor().configure(by, previous, changes, issuing);
         } catch (IllegalArgumentException e) {
             throw invalidSettings(e);
         }
@@ -189,7 +245,7 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Creates a managed namespace with a new CA. Requires an administrator of all namespaces.
+     * Creates a managed namespace with a new CA. Requires an administrator of all namespaces, or a {@link #delegation}.
      *
      * @throws ChangeRefusedException if the name is invalid or in use, or the master key is missing or wrong
      */
@@ -202,11 +258,12 @@ public final class EnrollmentFacade {
     public void createNamespace(
             Actor actor, String name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime)
             throws IOException, ChangeRefusedException {
-        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        Administrator by =
+                authorize(actor, NamespaceName.GATEWAY, () -> delegation(name, Delegation.fields(own, settings, idleTime)));
         try {
             requireUsableRule(IssuanceRules.DEFAULT, settings);
             NamespaceSettings initial = NamespaceSettings.NONE.merge(own, defaults());
-            namespaces().create(actor.administrator(), parse(name), settings, initial, idleTime, deleter::requireUnused);
+            namespaces().create(by, parse(name), settings, initial, idleTime, deleter::requireUnused);
         } catch (IllegalArgumentException e) {
             throw invalidSettings(e);
         }
@@ -223,14 +280,53 @@ public final class EnrollmentFacade {
 
     /**
      * Deletes a namespace that the configuration file does not define, and its data. Requires an
-     * administrator of all namespaces. Blocks for up to ten seconds.
+     * administrator of all namespaces, or a {@link #delegation}. Blocks for up to ten seconds.
      *
+     * @param force whether to proceed despite a {@link #deletionWarning}
      * @return false if the deletion has started, and continues in the background
      * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
      */
-    public boolean deleteNamespace(Actor actor, String namespace) throws IOException, ChangeRefusedException {
-        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        return deleter.delete(actor.administrator(), parse(namespace));
+    public boolean deleteNamespace(Actor actor, String namespace, boolean force)
+            throws IOException, ChangeRefusedException {
+        Administrator by = authorize(actor, NamespaceName.GATEWAY, () -> delegation(namespace, List.of()));
+        if (!access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
+            // Deleting a damaged record discards it before any condition is checked, and reading it throws.
+            ManagedNamespace seen = requireManaged(namespace);
+            by = by.requiring(namespaces().records().condition(seen.ref()));
+        }
+        Optional<String> warning = deletionWarning(namespace);
+        if (warning.isPresent() && !force) {
+            throw new ChangeRefusedException(
+                    "members_expected", warning.get() + " To delete the namespace anyway, use --force.");
+        }
+        return deleter.delete(by, parse(namespace));
+    }
+
+    /** Names the members with disks that a team's namespace still expects, or returns empty if there are none. */
+    public Optional<String> deletionWarning(String namespace) {
+        if (record(namespace).map(NamespaceRecord::team).isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<List<Integer>> known = deleter.membersWithDisks(new NamespaceName(namespace));
+        if (known.isEmpty()) {
+            return Optional.of(namespace + " may still expect members with disks, because its state is unknown.");
+        }
+        return known.filter(members -> !members.isEmpty())
+                .map(members -> namespace + " still expects members with disks: "
+                        + members.stream()
+                                .limit(MAX_NAMED_MEMBERS)
+                                .map(id -> label(namespace, IdentityName.node(id)))
+                                .collect(Collectors.joining(", "))
+                        + (members.size() > MAX_NAMED_MEMBERS ? " and others" : "")
+                        + ". They keep their data, but lose their credentials and the record of their cluster.");
+    }
+
+    private String label(String namespace, IdentityName node) {
+        return node
+                + identity(namespace, node)
+                        .map(EnrolledIdentity::machineName)
+                        .map(machine -> " (" + machine + ")")
+                        .orElse("");
     }
 
     private static NamespaceName parse(String name) throws ChangeRefusedException {

@@ -170,6 +170,11 @@ public record RoleBindings(
         return includes(everywhere, required) || includes(roleInTeam(teamId).orElse(null), required);
     }
 
+    /** Returns whether the user administers all namespaces or a team. */
+    public boolean canCreateNamespaces() {
+        return everywhere == Role.ADMINISTRATOR || !teamsWith(Role.ADMINISTRATOR).isEmpty();
+    }
+
     /** Refuses an action unless {@link #allows} permits it. */
     void require(Role required, String namespace) throws ChangeRefusedException {
         if (!allows(required, namespace)) {

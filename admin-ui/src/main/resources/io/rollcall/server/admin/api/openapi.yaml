@@ -13,6 +13,7 @@ security:
   - apiToken: []
 tags:
   - name: namespaces
+  - name: teams
   - name: nodes
   - name: enrollment
   - name: security
@@ -38,7 +39,9 @@ paths:
       operationId: createNamespace
       tags: [enrollment]
       summary: Create a managed namespace
-      description: Requires an administrator of all namespaces.
+      description: >-
+        Requires an administrator of all namespaces, or of the team that owns the name's prefix. A team cannot set
+        quotas or a Kubernetes rule. A team that is at its maximum is refused with `team_full`.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewNamespace"}}}
@@ -70,7 +73,7 @@ paths:
       description: >-
         Deletes a namespace that the configuration file does not define. Closes
         its connections, and removes its keys, nodes, certificate blocks and the roles in it. The audit
-        records are kept. Requires an administrator of all namespaces.
+        records are kept. Requires an administrator of all namespaces or, for a managed namespace, of its team.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceDeletion"}}}
@@ -90,7 +93,8 @@ paths:
         A definition with `managed: true` declares a managed namespace, whose CA is never replaced. Any other
         replaces the namespace's trust. Settings that the definition omits keep their values. Invalid trust, an older
         CRL, a change of kind and an imported namespace are refused with 409. The body may have 9 MiB. Requires an
-        administrator of all namespaces. Removing or changing a Kubernetes rule does not revoke its pods, whose
+        administrator of all namespaces. A team's administrator may apply its managed namespaces, in 16 KiB, without
+        quotas or a Kubernetes rule. A namespace keeps its team. Removing or changing a Kubernetes rule does not revoke its pods, whose
         credentials work for up to an hour.
       parameters:
         - {name: dry_run, in: query, schema: {type: boolean}, description: Validates and changes nothing.}
@@ -109,7 +113,8 @@ paths:
       summary: Change the settings of a namespace
       description: >-
         Settings that the request omits keep their values. An administrator of the namespace may change its timeouts
-        and bootstrap policy. Everything else requires an administrator of all namespaces. An imported namespace is
+        and bootstrap policy. An administrator of its team may also change the credential lifetime and the discovery
+        credentials. Everything else requires an administrator of all namespaces. An imported namespace is
         refused with 409.
       requestBody:
         required: true
@@ -424,6 +429,74 @@ paths:
         "200":
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/ChangedNodes"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /teams:
+    get:
+      operationId: listTeams
+      tags: [teams]
+      summary: List the teams in which the caller has a role
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/TeamList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: createTeam
+      tags: [teams]
+      summary: Create a team
+      description: >-
+        Reserves the namespace names that start with the team's name and a hyphen. If such namespaces exist and are not
+        adopted, the request is refused with `prefix_in_use`. Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewTeam"}}}
+      responses:
+        "200":
+          description: The team exists, and has the maximum in the request.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /teams/{team}:
+    parameters:
+      - {name: team, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getTeam
+      tags: [teams]
+      summary: Get a team with its usage, roles and deletions
+      parameters:
+        - {name: deleted, in: query, schema: {type: string}, description: Lists only the deletions of this namespace.}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/TeamDetails"}}}
+        default: {$ref: "#/components/responses/Error"}
+    patch:
+      operationId: configureTeam
+      tags: [teams]
+      summary: Change a team's maximum number of namespaces
+      description: >-
+        A team that already has more namespaces keeps them. Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/TeamSettings"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: deleteTeam
+      tags: [teams]
+      summary: Delete a team
+      description: >-
+        Refused with `team_not_empty` if the team has a namespace, and with `team_in_use` if `oidc-roles` names it.
+        Requires an administrator of all namespaces.
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
 
   /security:
@@ -952,10 +1025,11 @@ components:
     NamespaceSummary:
       allOf: [{$ref: "#/components/schemas/Cluster"}]
       type: object
-      required: [name, managed, imported, leader_since]
+      required: [name, team, managed, imported, leader_since]
       properties:
         name: {type: string}
         managed: {type: boolean, description: False if the namespace has an external CA.}
+        team: {type: [string, "null"], description: The team that owns the namespace.}
         imported: {type: boolean, description: Whether the configuration file defines the namespace.}
         leader_since: {type: [string, "null"], format: date-time}
     Status:
@@ -1010,12 +1084,81 @@ components:
       properties:
         confirm: {type: string, description: The namespace's name.}
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
+        force:
+          type: boolean
+          description: >-
+            Deletes a team's namespace even if it expects members with disks. Otherwise, the request is refused with
+            `members_expected`, and the message names them.
     DeletionResult:
       type: object
       required: [namespace, complete]
       properties:
         namespace: {type: string}
         complete: {type: boolean}
+    NewTeam:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string, pattern: "^[a-z0-9]{1,32}$"}
+        max_namespaces: {type: integer, minimum: 0, maximum: 1000, default: 10}
+        adopt: {type: boolean, description: "Gives the team the existing namespaces with its prefix, with their keys and history."}
+    TeamSettings:
+      type: object
+      additionalProperties: false
+      required: [max_namespaces]
+      properties:
+        max_namespaces: {type: integer, minimum: 0, maximum: 1000}
+    TeamList:
+      type: object
+      required: [teams]
+      properties:
+        teams: {type: array, items: {$ref: "#/components/schemas/Team"}}
+    Team:
+      type: object
+      required: [name, id, max_namespaces, namespaces]
+      properties:
+        name: {type: string}
+        id: {type: string, description: Distinguishes the team from deleted ones of the same name.}
+        max_namespaces: {type: integer}
+        namespaces: {type: array, items: {type: string}}
+        changed: {type: boolean, description: Only in the response to a creation. False if the team already existed.}
+    TeamDetails:
+      allOf: [{$ref: "#/components/schemas/Team"}]
+      type: object
+      required: [usage, roles, deletions]
+      properties:
+        usage: {type: array, items: {$ref: "#/components/schemas/TeamUsage"}}
+        roles:
+          type: [array, "null"]
+          items: {$ref: "#/components/schemas/RoleHolder"}
+          description: Null unless the caller administers the team. Omits the roles in all namespaces.
+        deletions: {type: array, items: {$ref: "#/components/schemas/DeletedNamespace"}, description: "The latest 50, newest first."}
+    TeamUsage:
+      type: object
+      required: [namespace, health, nodes, max_nodes, connections, max_connections]
+      properties:
+        namespace: {type: string}
+        health: {type: string}
+        nodes: {type: integer, description: The nodes that hold a lease.}
+        max_nodes: {type: integer}
+        connections: {type: integer, description: The connections to this gateway.}
+        max_connections: {type: integer}
+    RoleHolder:
+      type: object
+      required: [kind, name, role, namespace]
+      properties:
+        kind: {type: string, enum: [account, api_token, oidc_group]}
+        name: {type: string}
+        role: {$ref: "#/components/schemas/Role"}
+        namespace: {type: [string, "null"], description: Null for a role in the whole team.}
+    DeletedNamespace:
+      type: object
+      required: [namespace, by, at]
+      properties:
+        namespace: {type: string}
+        by: {type: string}
+        at: {type: string, format: date-time}
     UnservedNamespace:
       type: object
       required: [name, cause, nodes]

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway")
 class FacadeRolesTest {
     private static final Set<String> GATEWAY_WIDE = Set.of(
-            "dismissGateway", "applyNamespace", "createNamespace", "configureNamespace", "deleteNamespace", "rotateCa");
+            "dismissGateway", "applyNamespace", "createNamespace", "configureNamespace", "deleteNamespace", "rotateCa",
+            "create", "setMaxNamespaces", "delete");
     private static final MemberCertificate CERTIFICATE = new MemberCertificate("alpha/node/7", "1f");
     private static final EnrolledIdentity IDENTITY = new EnrolledIdentity(
             new ManagedNamespace.Ref("alpha", "1"),
@@ -61,6 +62,7 @@ class FacadeRolesTest {
         checkChanges(Role.OPERATOR, access -> new RegistryFacade(null, access));
         checkChanges(Role.ADMINISTRATOR, access -> AdminFacade.Factory.of(null).forRoles(access));
         checkChanges(Role.ADMINISTRATOR, access -> new AdmissionFacade(null, null, null, null, access));
+        checkChanges(Role.ADMINISTRATOR, access -> new TeamFacade(null, access));
         checkChanges(Role.ADMINISTRATOR, access -> new EnrollmentFacade(null, null, null, access));
     }
 

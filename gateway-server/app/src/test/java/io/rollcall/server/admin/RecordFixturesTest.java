@@ -33,6 +33,7 @@ import io.rollcall.server.tenant.state.MemberCertificate;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.state.Team;
 import io.rollcall.server.testing.StoredFixtures;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -102,6 +103,8 @@ class RecordFixturesTest {
             case TRUST_CHUNK -> Class.forName("io.rollcall.server.tenant.state.Namespaces$Chunk");
             case COOKIE_KEY -> Class.forName("io.rollcall.server.admin.signin.CookieSigner$Key");
             case NAMESPACE -> NamespaceRecord.class;
+            case NAMESPACE_PREFIX -> Class.forName("io.rollcall.server.tenant.state.PrefixIndex$Stored");
+            case TEAM -> Team.class;
             case JOIN_TOKEN -> JoinTokenRecord.class;
             case ENROLLED_IDENTITY -> EnrolledIdentity.class;
             case ENROLLED_KEY -> EnrolledKey.class;

@@ -15,7 +15,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Calls the administration API. Checks each response, and each accepted request, against the OpenAPI document. */
 public final class ApiClient {
@@ -28,7 +28,7 @@ public final class ApiClient {
     private final String token;
 
     /** The routes that have accepted a request. */
-    final Set<String> succeeded = new TreeSet<>();
+    final Set<String> succeeded = new ConcurrentSkipListSet<>();
 
     /** @param body a missing node unless the response is JSON */
     public record Response(int status, JsonNode body) {

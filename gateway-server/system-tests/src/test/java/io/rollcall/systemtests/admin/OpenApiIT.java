@@ -41,6 +41,8 @@ class OpenApiIT {
             Map.entry("/api-tokens/team", "POST /api-tokens"),
             Map.entry("/connect", "POST /namespaces/{name}/join-tokens"),
             Map.entry("/namespaces/{name}/settings", "PATCH /namespaces/{name}"),
+            Map.entry("/teams/{team}", "PATCH /teams/{team}"),
+            Map.entry("/teams/{team}/delete", "DELETE /teams/{team}"),
             Map.entry("/create-namespace", "POST /namespaces"),
             Map.entry("/namespaces/{name}/configure", "PATCH /namespaces/{name}"),
             Map.entry("/namespaces/{name}/delete", "DELETE /namespaces/{name}"),
@@ -139,12 +141,14 @@ class OpenApiIT {
         api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['alpha']}");
         api.ok("POST /api-tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'lifetime': 86400}");
 
+        api.ok("POST /teams", "{'name': 'ml'}");
+        api.ok("PATCH /teams/ml", "{'max_namespaces': 3}");
         String event = api.ok("GET /audit").at("/events/0/id").asText();
         Set<String> routes = new TreeSet<>(OpenApi.OPERATIONS.keySet());
         routes.removeAll(OpenApi.enrollmentRoutes()); // AdminApiIT checks these.
         for (String route : routes) {
             if (route.startsWith("GET ")) {
-                api.ok(route.replace("{name}", "alpha").replace("{id}", "1").replace("{event}", event));
+                api.ok(route.replace("{name}", "alpha").replace("{team}", "ml").replace("{id}", "1").replace("{event}", event));
             }
         }
 
@@ -169,6 +173,7 @@ class OpenApiIT {
         api.ok("POST /accounts/anna/password");
         api.ok("DELETE /accounts/anna");
         api.ok("POST /api-tokens/job/revoke");
+        api.ok("DELETE /teams/ml");
         api.ok("DELETE /namespaces/old", "{'confirm': 'old'}");
 
         assertThat(api.succeeded).containsAll(routes);

@@ -15,8 +15,15 @@ public sealed interface NamespaceDefinition {
     /** The section becomes part of a record, which must fit into one etcd request. */
     int MAX_SECTION_LENGTH = 16 * 1024;
 
+    NamespaceName name();
+
     /** A namespace with its own CA and token issuer. */
-    record External(ExternalTrust trust, NamespaceSettings settings) implements NamespaceDefinition {}
+    record External(ExternalTrust trust, NamespaceSettings settings) implements NamespaceDefinition {
+        @Override
+        public NamespaceName name() {
+            return trust.name();
+        }
+    }
 
     /**
      * A namespace whose credentials the gateway issues. An optional value is empty if the section omits it.

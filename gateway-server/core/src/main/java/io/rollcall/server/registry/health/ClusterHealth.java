@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import io.rollcall.process.NodeState;
 import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
@@ -281,6 +282,23 @@ public final class ClusterHealth {
     /** Returns the listed nodes and missing members that are not ready, ordered by ID. */
     public Stream<NodeHealth> notReady() {
         return notReady.values().stream();
+    }
+
+    /**
+     * Returns the sorted IDs of the running and the missing members that have a disk. Includes the members that a reset
+     * has stopped, because their records no longer show who has a disk.
+     */
+    public List<Integer> membersWithDisks() {
+        Bootstrap bootstrap = state.bootstrap();
+        Stream<NodeId> running = state.nodes().values().stream()
+                .filter(node -> bootstrap.hasDisks() && node.isLive() && node.role().isMember() && !node.isLegacy())
+                .map(Node::id);
+        Stream<NodeId> missing = state.endedSessions().byNode().keySet().stream()
+                .filter(id -> state.endedSessions()
+                        .departureOf(id)
+                        .filter(departure -> departure.isMissingFrom(bootstrap))
+                        .isPresent());
+        return Stream.concat(running, missing).map(NodeId::value).distinct().sorted().toList();
     }
 
     /** Returns the expected nodes that are not ready, ordered by ID. */

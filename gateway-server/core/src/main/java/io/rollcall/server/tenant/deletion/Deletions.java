@@ -17,6 +17,7 @@ import io.rollcall.server.tenant.state.NamespaceDeletion.Completion;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -163,6 +164,10 @@ final class Deletions {
     /** Releases the callers of {@link #whenEnded} at shutdown. */
     void stopWaiting() {
         pending.values().forEach(end -> end.complete(false));
+    }
+
+    Collection<NamespaceDeletion> all() {
+        return records.all();
     }
 
     Optional<NamespaceDeletion> find(NamespaceName name) {

@@ -1,7 +1,6 @@
 package io.rollcall.server.tenant.deletion;
 
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -78,18 +77,6 @@ public final class IdleRule {
                     .collect(Collectors.toSet());
         }
 
-        /** Includes the members that a reset has stopped, because their records no longer show who has a disk. */
-        private List<Integer> expectedMembers() {
-            EndedSessions ended = cluster.state().endedSessions();
-            return ended.byNode().keySet().stream()
-                    .filter(id -> ended.departureOf(id)
-                            .filter(departure -> departure.isMissingFrom(cluster.state().bootstrap()))
-                            .isPresent())
-                    .map(NodeId::value)
-                    .sorted()
-                    .toList();
-        }
-
         /** Returns when the last certificate of a node that may still be running expires. */
         private Instant silentUntil() {
             return certificates.stream()
@@ -128,7 +115,7 @@ public final class IdleRule {
             return Verdict.UNKNOWN;
         } else if (seen.cluster().state().liveCount() > 0) {
             return Verdict.IN_USE;
-        } else if (!seen.expectedMembers().isEmpty()) {
+        } else if (!seen.cluster().membersWithDisks().isEmpty()) {
             return Verdict.EXPECTS_MEMBERS;
         } else if (!seen.time().isAfter(seen.silentUntil())) {
             return Verdict.SILENT;
@@ -149,7 +136,7 @@ public final class IdleRule {
                     case UNKNOWN -> "Its health is unknown at this gateway.";
                     case IN_USE -> "It is in use.";
                     case EXPECTS_MEMBERS ->
-                        "It stays because its cluster still expects " + Issue.naming(seen.expectedMembers())
+                        "It stays because its cluster still expects " + Issue.naming(seen.cluster().membersWithDisks())
                                 + ", whose data may be on disk. If that data is no longer needed, remove each expected"
                                 + " node, or delete the namespace.";
                     case SILENT ->

@@ -2,7 +2,9 @@ package io.rollcall.server.tenant.deletion;
 
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -13,6 +15,7 @@ import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.state.Team;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -110,29 +113,53 @@ public final class NamespaceDeleter {
 
     private void start(Administrator by, NamespaceName name, @Nullable NamespaceDeletion previous)
             throws IOException, ChangeRefusedException {
-        NamespaceDeletion deletion = new NamespaceDeletion(name.value(), by.name(), clock.instant(), null);
         Optional<NamespaceRecord> namespace = namespaces.findLatest(name.value());
         if (namespace.map(NamespaceRecord::issued).isEmpty()) {
             requireNotConfigured(name, "; remove it from the file first");
         }
         if (namespace.isPresent()) {
-            namespaces.remove(namespace.get(), by.and(List.of(deletions.change(name, previous, deletion))));
-            deletions.refresh(name);
+            remove(by, namespace.get(), previous);
             return;
         }
         if (!withData().containsKey(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
-        deletions.replace(previous, deletion, by.and(List.of(Change.check(Kind.NAMESPACE, name.value(), null))));
+        // A damaged record that was discarded still has its place in a team.
+        Administrator whileAbsent = by.requiring(Change.check(Kind.NAMESPACE, name.value(), null));
+        namespaces.teams().removeNamespace(name.value(), (team, changes) -> {
+            NamespaceDeletion deletion =
+                    NamespaceDeletion.started(name.value(), team, by.name(), clock.instant(), previous);
+            deletions.replace(previous, deletion, whileAbsent.and(changes));
+        });
     }
 
     /** Starts to delete a namespace that has exactly this record, and does not wait for the result. */
     void startIfUnchanged(String by, NamespaceRecord namespace) throws IOException {
         NamespaceName name = new NamespaceName(namespace.name());
-        NamespaceDeletion previous = deletions.refresh(name).orElse(null);
-        NamespaceDeletion deletion = new NamespaceDeletion(name.value(), by, clock.instant(), null);
-        namespaces.remove(namespace, List.of(deletions.change(name, previous, deletion)));
+        remove(new Administrator(by, List.of()), namespace, deletions.refresh(name).orElse(null));
+    }
+
+    private void remove(Administrator by, NamespaceRecord namespace, @Nullable NamespaceDeletion previous)
+            throws IOException {
+        NamespaceName name = new NamespaceName(namespace.name());
+        NamespaceDeletion deletion =
+                NamespaceDeletion.started(name.value(), namespace.team(), by.name(), clock.instant(), previous);
+        namespaces.remove(namespace, by.and(List.of(deletions.change(name, previous, deletion))));
         deletions.refresh(name);
+    }
+
+    /** Returns the deletions of a team's namespaces, in no particular order. Never blocks. */
+    public Stream<NamespaceDeletion.Entry> deletedFrom(Team team) {
+        return deletions.all().stream().flatMap(deletion -> deletion.entriesOf(team.id()));
+    }
+
+    /** See {@link ClusterHealth#membersWithDisks}. Returns empty if the namespace's state is damaged or stale. */
+    public Optional<List<Integer>> membersWithDisks(NamespaceName name) {
+        if (registry.damaged().containsKey(name) || !registry.freshness().age().isZero()) {
+            return Optional.empty();
+        }
+        NamespaceState state = registry.withData().get(name);
+        return Optional.of(state == null ? List.of() : new ClusterHealth(state, true).membersWithDisks());
     }
 
     /** Implements {@link ManagedNamespaces.NameCheck}. */

@@ -10,6 +10,10 @@ import java.util.stream.Stream;
  * @param conditions the conditions of each write, which fail if the user's account changes during the request
  */
 public record Administrator(String name, List<Change> conditions) {
+    public Administrator requiring(Change condition) {
+        return new Administrator(name, and(List.of(condition)));
+    }
+
     /** Returns the conditions, followed by further changes for the same transaction. */
     public List<Change> and(List<Change> others) {
         return Stream.concat(conditions.stream(), others.stream()).toList();

@@ -1,8 +1,12 @@
 package io.rollcall.server.tenant.state;
 
 import com.google.common.collect.Comparators;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +48,22 @@ public record IssuanceRules(
                 definition.kubernetes().isPresent()
                         ? KubernetesRule.of(definition.kubernetes().get())
                         : kubernetes);
+    }
+
+    /** Returns the values by their keys in a namespace's section. */
+    Map<String, Object> section() {
+        Map<String, Object> section = new HashMap<>();
+        section.put(Managed.LIFETIME, credentialLifetime);
+        section.put(ExternalTrust.DISCOVERY, certificateOnlyDiscovery);
+        if (kubernetes != null) {
+            section.put(Managed.KUBERNETES, kubernetes);
+        }
+        return section;
+    }
+
+    /** Returns the keys of the values that differ from the previous rules. */
+    public List<String> changesSince(IssuanceRules previous) {
+        return NamespaceRecord.changedKeys(previous.section(), section());
     }
 
     public Duration lifetimeOf(EnrolledIdentity identity) {

@@ -1,19 +1,49 @@
 package io.rollcall.server.tenant.state;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest deletion of a namespace name. The record is permanent, so that a gateway that missed the deletion still
  * learns of it. This record is stored as JSON, so renaming a component changes the stored format.
  *
+ * @param team the ID of the team that owned the namespace, or null
+ * @param earlier the latest deletion of this name in that team by each other user. Without these, a user could hide a
+ *     deletion by creating the name again, and letting the gateway delete it as idle.
  * @param completion null while the namespace's data may still exist
  */
 public record NamespaceDeletion(
         String namespace,
+        @Nullable String team,
         String by,
         Instant startedAt,
+        List<Entry> earlier,
         @Nullable Completion completion) {
+
+    private static final int MAX_EARLIER = 9;
+
+    /** What a team sees of a deletion. */
+    public record Entry(String namespace, String by, Instant at) {}
+
+    /** @param previous the record that the result replaces */
+    public static NamespaceDeletion started(
+            String namespace, @Nullable String team, String by, Instant now, @Nullable NamespaceDeletion previous) {
+        Stream<Entry> inherited = previous == null || team == null ? Stream.empty() : previous.entriesOf(team);
+        List<Entry> earlier = inherited
+                .filter(entry -> !entry.by().equals(by))
+                .limit(MAX_EARLIER)
+                .toList();
+        return new NamespaceDeletion(namespace, team, by, now, earlier, null);
+    }
+
+    /** Returns the deletions of this name that the team may see, newest first. */
+    public Stream<Entry> entriesOf(String teamId) {
+        return teamId.equals(team)
+                ? Stream.concat(Stream.of(new Entry(namespace, by, startedAt)), earlier.stream())
+                : Stream.empty();
+    }
 
     /**
      * @param registry the id of the registry in which the namespace was erased
@@ -31,6 +61,6 @@ public record NamespaceDeletion(
     }
 
     public NamespaceDeletion with(Completion completed) {
-        return new NamespaceDeletion(namespace, by, startedAt, completed);
+        return new NamespaceDeletion(namespace, team, by, startedAt, earlier, completed);
     }
 }

@@ -2,8 +2,6 @@ package io.rollcall.server.tenant.state;
 
 import com.google.common.collect.Sets;
 import io.rollcall.server.access.limits.NamespaceBudget;
-import io.rollcall.server.base.config.ExternalTrust;
-import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import java.util.HashMap;
@@ -87,8 +85,11 @@ public record NamespaceRecord(
 
     /** Returns the sorted keys of the namespace's section that differ from the previous record, or all if it is null. */
     public List<String> changesSince(@Nullable NamespaceRecord previous) {
-        Map<String, Object> before = previous == null ? Map.of() : previous.section();
-        return Sets.symmetricDifference(before.entrySet(), section().entrySet()).stream()
+        return changedKeys(previous == null ? Map.of() : previous.section(), section());
+    }
+
+    static List<String> changedKeys(Map<String, Object> before, Map<String, Object> after) {
+        return Sets.symmetricDifference(before.entrySet(), after.entrySet()).stream()
                 .map(Map.Entry::getKey)
                 .distinct()
                 .sorted()
@@ -102,12 +103,7 @@ public record NamespaceRecord(
             section.putAll(external.files());
         }
         if (issued != null) {
-            IssuanceRules rules = issued.settings();
-            section.put(Managed.LIFETIME, rules.credentialLifetime());
-            section.put(ExternalTrust.DISCOVERY, rules.certificateOnlyDiscovery());
-            if (rules.kubernetes() != null) {
-                section.put(Managed.KUBERNETES, rules.kubernetes());
-            }
+            section.putAll(issued.settings().section());
         }
         Setting.ofNamespaces().stream()
                 .filter(settings::has)

@@ -91,6 +91,11 @@ public final class Namespaces {
         return records.all();
     }
 
+    /** Returns a condition for another write, which fails if the namespace has been deleted or changes before it. */
+    public Change condition(ManagedNamespace.Ref namespace) {
+        return records.condition(namespace.name(), record -> record.id().equals(namespace.id()));
+    }
+
     /** Gateways that create namespaces concurrently can exceed the limit slightly. */
     public void requireRoom() throws ChangeRefusedException {
         Optional<String> shortage = budget.findShortage(1);
@@ -191,7 +196,7 @@ public final class Namespaces {
     }
 
     /** Deletes a record, and thus any private keys, in one transaction with the other changes. */
-    public void remove(NamespaceRecord namespace, List<Change> others) throws IOException, ChangeRefusedException {
+    public void remove(NamespaceRecord namespace, List<Change> others) throws IOException {
         teams.removeNamespace(namespace.name(), (team, changes) -> {
             List<Change> all = Stream.concat(others.stream(), changes.stream()).toList();
             records.replace(namespace.name(), namespace, null, all);

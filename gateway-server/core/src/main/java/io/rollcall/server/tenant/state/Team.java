@@ -15,13 +15,19 @@ import java.util.Optional;
 public record Team(String name, String id, int maxNamespaces) {
     public static final int DEFAULT_MAX_NAMESPACES = 10;
 
+    /** The highest maximum that a team can have. */
+    public static final int LIMIT = Namespaces.MAX_NAMESPACES;
+
     /** @throws IllegalArgumentException if the name or the maximum is invalid */
     public Team {
+        requireValidName(name);
+        checkArgument(maxNamespaces >= 0 && maxNamespaces <= LIMIT, "a team's maximum must be from 0 to %s", LIMIT);
+    }
+
+    /** @throws IllegalArgumentException if no team can have this name; the message is meant for the user */
+    public static String requireValidName(String name) {
         checkArgument(isValidName(name), "a team's name has 1 to 32 characters from a-z and 0-9, and no hyphen");
-        checkArgument(
-                maxNamespaces >= 0 && maxNamespaces <= Namespaces.MAX_NAMESPACES,
-                "a team's maximum number of namespaces must be from 0 to %s",
-                Namespaces.MAX_NAMESPACES);
+        return name;
     }
 
     public static boolean isValidName(String name) {

@@ -57,8 +57,8 @@ public final class Teams {
     }
 
     @FunctionalInterface
-    private interface Decision {
-        void commit(@Nullable Team team, PrefixIndex index) throws IOException, ChangeRefusedException;
+    private interface Decision<E extends Exception> {
+        void commit(@Nullable Team team, PrefixIndex index) throws IOException, E;
     }
 
     Teams(RecordStore store, StoredRecords<NamespaceRecord> namespaces, GatewayBudget budget) throws IOException {
@@ -239,7 +239,7 @@ public final class Teams {
     }
 
     /** Stores a namespace's deletion, which frees its place in its team. */
-    public void removeNamespace(String name, Write write) throws IOException, ChangeRefusedException {
+    public void removeNamespace(String name, Write write) throws IOException {
         String prefix = Team.prefixOf(name).orElse(null);
         if (prefix == null) {
             write.commit(null, List.of());
@@ -267,7 +267,7 @@ public final class Teams {
     }
 
     /** Runs a decision on the stored state of a prefix, and repeats it if a change of that state defeats its write. */
-    private void decide(String prefix, Decision decision) throws IOException, ChangeRefusedException {
+    private <E extends Exception> void decide(String prefix, Decision<E> decision) throws IOException, E {
         synchronized (locks.intern(new PrefixLock(prefix))) {
             Optional<Team> team = findLatest(prefix);
             PrefixIndex index = PrefixIndex.read(store, prefix);

@@ -1,0 +1,96 @@
+package io.rollcall.server.admin.viewer;
+
+import io.rollcall.server.base.config.ExternalTrust;
+import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.NamespaceDefinition.Managed;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Team;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a user may create, configure or delete a namespace as an administrator of its team.
+ *
+ * @param team the team for which the user acts, or null if no role in a team permits the change
+ * @param hint text that follows a refusal, and explains to a team's administrator what is not delegated; may be empty
+ */
+public record Delegation(@Nullable Team team, String hint) {
+    public static final Delegation NONE = new Delegation(null, "");
+
+    private static final String IDLE_TIME = "delete-when-idle";
+
+    /**
+     * The only fields that a team may set. Quotas divide the gateway's capacity, and external trust and Kubernetes rules
+     * make the gateway fetch URLs and accept other issuers. A new field stays central until it is added here.
+     */
+    private static final Set<String> TEAM_FIELDS = Set.of(
+            Setting.HEARTBEAT_INTERVAL.name(),
+            Setting.NODE_TIMEOUT.name(),
+            Setting.BOOTSTRAP_POLICY.name(),
+            Managed.LIFETIME,
+            ExternalTrust.DISCOVERY,
+            IDLE_TIME);
+
+    /**
+     * @param owner the team that has or would get the namespace, if the user administers it
+     * @param isExternal whether the namespace exists with external trust
+     */
+    static Delegation of(RoleBindings access, Optional<Team> owner, boolean isExternal, Collection<String> fields) {
+        if (owner.isEmpty()) {
+            String prefixes = String.join("- or ", access.teamsWith(Role.ADMINISTRATOR));
+            return new Delegation(null, " The names of your team's namespaces start with " + prefixes + "-.");
+        }
+        if (isExternal) {
+            return new Delegation(null, " A team cannot do this in a namespace that has an external CA.");
+        }
+        String central = fields.stream()
+                .filter(field -> !TEAM_FIELDS.contains(field))
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return central.isEmpty()
+                ? new Delegation(owner.get(), "")
+                : new Delegation(null, " A team cannot set " + central + ".");
+    }
+
+    /** Returns the fields that the creation of a namespace sets. */
+    public static List<String> fields(NamespaceSettings own, IssuanceRules issuing, @Nullable Duration idleTime) {
+        List<String> fields = new ArrayList<>(own.values().keySet());
+        fields.addAll(issuing.changesSince(IssuanceRules.DEFAULT));
+        if (idleTime != null) {
+            fields.add(IDLE_TIME);
+        }
+        return fields;
+    }
+
+    /** Returns the fields that a change sets. Its write must require that the record is still {@code previous}. */
+    public static List<String> fields(
+            NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
+        List<String> fields = new ArrayList<>(changes.values().keySet());
+        if (issuing != null) {
+            fields.addAll(issuing.changesSince(Objects.requireNonNull(previous.issued()).settings()));
+        }
+        return fields;
+    }
+
+    /** Includes the values that are unchanged, because writing them could undo a concurrent change. */
+    public static List<String> fields(NamespaceDefinition definition) {
+        if (!(definition instanceof Managed managed)) {
+            return List.of(ExternalTrust.BUNDLE);
+        }
+        List<String> fields = new ArrayList<>(managed.settings().values().keySet());
+        managed.credentialLifetime().ifPresent(value -> fields.add(Managed.LIFETIME));
+        managed.certificateOnlyDiscovery().ifPresent(value -> fields.add(ExternalTrust.DISCOVERY));
+        managed.kubernetes().ifPresent(value -> fields.add(Managed.KUBERNETES));
+        return fields;
+    }
+}

@@ -1,0 +1,99 @@
+@import io.rollcall.server.admin.actions.TeamPages
+@import io.rollcall.server.admin.page.Formats
+@import java.util.Map
+@param TeamPages.Model model
+!{var team = model.team();}
+!{boolean isFull = model.namespaces() >= team.maxNamespaces();}
+<div class="page">
+<div class="heading">
+    <h1>Team ${team.name()}</h1>
+    @if(model.roles().isPresent() && !isFull)<a class="button primary" id="create-namespace" href="/create-namespace?team=${team.name()}">Create namespace</a>@endif
+</div>
+@if(!model.form().refusal().isEmpty())<p class="refusal" role="alert">${model.form().refusal()}</p>@endif
+<section class="card" aria-labelledby="h-usage" data-testid="usage">
+    <h2 id="h-usage">Usage</h2>
+    <p>The team has ${model.namespaces()} of ${Formats.count(team.maxNamespaces(), "namespace", "namespaces")}.@if(isFull) To create another, delete one, or ask the gateway's administrator to raise the maximum.@endif</p>
+    @if(!model.usage().isEmpty())
+    <table class="table stack">
+        <thead><tr><th scope="col">Namespace</th><th scope="col">Health</th><th scope="col">Live nodes</th><th scope="col">Connections</th></tr></thead>
+        <tbody>
+        @for(var row : model.usage())
+            <tr>
+                <th scope="row" class="wrap"><a href="/namespaces/${row.namespace()}">${row.namespace()}</a></th>
+                <td data-label="Health">${row.health()}</td>
+                <td data-label="Live nodes" class="num">${Formats.number(row.nodes())} of ${Formats.number(row.maxNodes())}</td>
+                <td data-label="Connections" class="num">${Formats.number(row.connections())} of ${Formats.number(row.maxConnections())}</td>
+            </tr>
+        @endfor
+        </tbody>
+    </table>
+    @endif
+</section>
+@if(model.roles().isPresent())
+<section class="card" aria-labelledby="h-roles" data-testid="role-holders">
+    <h2 id="h-roles">Roles</h2>
+    <p class="muted">People get their roles from @if(model.mayManage())<a href="/accounts">their accounts</a>@else the gateway's administrator@endif or from their OIDC groups. Roles in all namespaces apply too, and are not listed.</p>
+    @if(model.roles().get().isEmpty())
+    <p>Nobody has a role in this team.</p>
+    @else
+    <table class="table stack">
+        <thead><tr><th scope="col">Name</th><th scope="col">Kind</th><th scope="col">Role</th><th scope="col">Scope</th></tr></thead>
+        <tbody>
+        @for(var holder : model.roles().get())
+            <tr>
+                <th scope="row" class="wrap">${holder.name()}</th>
+                <td data-label="Kind">${Map.of("account", "account", "api_token", "API token", "oidc_group", "OIDC group").get(holder.kind())}</td>
+                <td data-label="Role">${holder.role()}</td>
+                <td data-label="Scope" class="wrap">${holder.namespace() == null ? "whole team" : holder.namespace()}</td>
+            </tr>
+        @endfor
+        </tbody>
+    </table>
+    @endif
+</section>
+@endif
+@if(!model.deletions().isEmpty() || !model.deleted().isEmpty())
+<section class="card" aria-labelledby="h-deletions" data-testid="deletions">
+    <h2 id="h-deletions">Latest deletions</h2>
+    <form class="filter" action="/teams/${team.name()}#h-deletions">
+        <label class="sr" for="deleted">Name of a deleted namespace</label>
+        <input id="deleted" name="deleted" type="search" value="${model.deleted()}" placeholder="Name of a deleted namespace" maxlength="63" autocomplete="off" autocapitalize="none" spellcheck="false">
+        <button class="button" type="submit">Find</button>
+    </form>
+    @if(model.deletions().isEmpty())
+    <p>No namespace of this name was deleted from the team.</p>
+    @else
+    <table class="table stack">
+        <thead><tr><th scope="col">Namespace</th><th scope="col">Deleted by</th><th scope="col">Time</th></tr></thead>
+        <tbody>
+        @for(var deletion : model.deletions())
+            <tr>
+                <th scope="row" class="wrap">${deletion.namespace()}</th>
+                <td data-label="Deleted by" class="wrap">${deletion.by()}</td>
+                <td data-label="Time" class="num">${Formats.timestamp(deletion.at())}</td>
+            </tr>
+        @endfor
+        </tbody>
+    </table>
+    @endif
+</section>
+@endif
+@if(model.mayManage())
+<div class="split">
+    <section class="card" aria-labelledby="h-settings">
+        <h2 id="h-settings">Settings</h2>
+        <form class="form" method="post" action="/teams/${team.name()}">
+            <input type="hidden" name="csrf" value="${model.form().csrf()}">
+            <input type="hidden" name="version" value="${team.id()}">
+            @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = model.form().maximum(), hint = "A team that already has more namespaces keeps them.", isRequired = true)
+            <button class="button primary" type="submit">Save settings</button>
+        </form>
+    </section>
+    <section class="card" aria-labelledby="h-delete">
+        <h2 id="h-delete">Deletion</h2>
+        <p class="small">A team can be deleted when it has no namespaces, and <code>oidc-roles</code> does not name it.</p>
+        @if(model.namespaces() == 0)<p class="actions"><a class="button" id="delete" href="/teams/${team.name()}/delete">Delete team…</a></p>@endif
+    </section>
+</div>
+@endif
+</div>

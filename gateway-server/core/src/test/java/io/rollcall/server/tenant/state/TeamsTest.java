@@ -1,0 +1,173 @@
+package io.rollcall.server.tenant.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.TestQuotas;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.namespace.TestNamespaces;
+import io.rollcall.server.tenant.state.NamespaceRecord.Source;
+import io.rollcall.server.testing.StoredFixtures;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two gateways share a store, and neither is notified of the other's changes. */
+class TeamsTest {
+    private static final Administrator ADMIN = new Administrator("admin", List.of());
+
+    private final RecordStore store = new TestNamespaces.Store();
+
+    /** Runs once, after a gateway has made all its checks, and before it writes. */
+    private Runnable race = () -> {};
+
+    private Namespaces gateway() throws IOException {
+        RecordStore racing = new RecordStore() {
+            @Override
+            public Map<String, String> all(Kind kind, Listener listener) throws IOException {
+                return store.all(kind, listener);
+            }
+
+            @Override
+            public @Nullable String get(Kind kind, String key) throws IOException {
+                return store.get(kind, key);
+            }
+
+            @Override
+            public boolean commit(List<Change> changes) throws IOException {
+                Runnable once = race;
+                race = () -> {};
+                once.run();
+                return store.commit(changes);
+            }
+        };
+        return new Namespaces(racing, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), Clock.systemUTC());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # earlier steps    | request    | overtaken by       | result         | namespaces, with * if in the team
+            team 2             | add ml-a   | add ml-b           | ok             | ml-a* ml-b*
+            team 1             | add ml-a   | add ml-b           | team_full      | ml-b*
+            team 1             | add ml-a   | max 0              | team_full      | ''
+            team 1             | add ml-a   | add mlx-b, add ml  | ok             | ml ml-a* mlx-b
+            team 2, add ml-a   | drop ml-a  | add ml-b           | ok             | ml-b*
+            team 1, add ml-a, drop ml-a | add ml-b | ''        | ok             | ml-b*
+            ''                 | add ml-a   | add ml-b           | ok             | ml-a ml-b
+            ''                 | add ml-a   | team 1             | ok             | ml-a*
+            ''                 | add ml-a   | team 0             | team_full      | ''
+            ''                 | team 1     | add ml-a           | prefix_in_use  | ml-a
+            ''                 | team 1     | team 2             | already_exists | ''
+            add ml-a           | adopt 2    | add ml-b           | ok             | ml-a* ml-b*
+            add ml-a           | adopt 1    | add ml-b           | team_full      | ml-a ml-b
+            add ml-a           | adopt 1    | drop ml-a          | ok             | ''
+            add ml-a           | drop ml-a  | adopt 1            | conflict       | ml-a*
+            team 1             | end        | add ml-a           | team_not_empty | ml-a*
+            team 1             | end        | end, team 1        | conflict       | ''
+            team 1             | add ml-a   | end                | ok             | ml-a
+            team 2             | own ml-a   | add ml-b           | ok             | ml-a* ml-b*
+            team 1             | own ml-a   | end                | conflict       | ''
+            team 1             | own ml-a   | end, team 1        | conflict       | ''
+            file ml-a          | adopt 1    | ''                 | prefix_in_use  | ml-a
+            """)
+    void i5_aRequestThatAnotherGatewayOvertakes_isDecidedAgain(
+            String earlier, String request, String overtaking, String result, String expected) throws IOException {
+        Namespaces first = gateway();
+        Namespaces second = gateway();
+        assertThat(run(first, earlier)).isEqualTo("ok");
+        race = () -> assertThat(run(second, overtaking)).isEqualTo("ok");
+
+        assertThat(run(first, request)).isEqualTo(result);
+
+        Namespaces restarted = gateway();
+        String team = restarted.teams().find("ml").map(Team::id).orElse("none");
+        assertThat(restarted.all().stream()
+                        .map(it -> it.name() + Strings.nullToEmpty(it.team()).replace(team, "*"))
+                        .sorted()
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void i5_aFile_cannotUseOrTakeOverANameOfATeam() throws IOException {
+        Namespaces gateway = gateway();
+        assertThat(run(gateway, "team 5, add ml-a, file other-a, file ml")).isEqualTo("ok");
+
+        assertThatThrownBy(() -> run(gateway, "file ml-a")).hasMessageContaining("reserved for the team ml");
+        assertThatThrownBy(() -> run(gateway, "file ml-b")).hasMessageContaining("reserved for the team ml");
+        assertThat(run(gateway, "drop ml-a, end, file ml-b")).isEqualTo("ok");
+        assertThat(store.get(RecordStore.Kind.NAMESPACE_PREFIX, "ml")).isNull();
+    }
+
+    @Test
+    void reusingAName_neitherHidesADeletion_norShowsItToAnotherTeam() {
+        NamespaceDeletion record = NamespaceDeletion.started("ml-a", "old", "anna", Instant.EPOCH, null);
+        for (int i = 0; i < 20; i++) {
+            record = NamespaceDeletion.started("ml-a", "old", "job", Instant.EPOCH, record);
+        }
+        NamespaceDeletion next = NamespaceDeletion.started("ml-a", "new", "bob", Instant.EPOCH, record);
+
+        assertThat(record.entriesOf("old")).map(NamespaceDeletion.Entry::by).containsExactly("job", "anna");
+        assertThat(record.entriesOf("new")).isEmpty();
+        assertThat(next.entriesOf("new")).map(NamespaceDeletion.Entry::by).containsExactly("bob");
+    }
+
+    private static String run(Namespaces gateway, String steps) {
+        try {
+            for (String step : Splitter.on(", ").omitEmptyStrings().split(steps)) {
+                run(gateway, step.replaceFirst(" .*", ""), step.replaceFirst(".* ", ""));
+            }
+            return "ok";
+        } catch (ChangeRefusedException e) {
+            return e.reason();
+        } catch (WriteConflictException e) {
+            return "conflict";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** "own" adds a namespace as the team's administrator, and "end" deletes the team. */
+    private static void run(Namespaces gateway, String verb, String argument)
+            throws IOException, ChangeRefusedException {
+        Teams teams = gateway.teams();
+        switch (verb) {
+            case "team", "adopt" ->
+                teams.create(ADMIN, "ml", Integer.parseInt(argument), verb.equals("adopt"), new SecureRandom());
+            case "max" -> teams.setMaxNamespaces(ADMIN, teams.findLatest("ml").orElseThrow(), Integer.parseInt(argument));
+            case "end" -> teams.delete(ADMIN, teams.findLatest("ml").orElseThrow());
+            case "add" -> put(gateway, argument, Source.API, List.of());
+            case "own" -> put(gateway, argument, Source.API, List.of(teams.condition(teams.find("ml").orElseThrow())));
+            case "file" -> put(gateway, argument, Source.FILE, List.of());
+            case "drop" -> gateway.remove(gateway.findLatest(argument).orElseThrow(), List.of());
+            default -> throw new AssertionError(verb);
+        }
+    }
+
+    private static void put(Namespaces gateway, String name, Source source, List<RecordStore.Change> conditions)
+            throws IOException, ChangeRefusedException {
+        String sample = StoredFixtures.lines("records.txt").stream()
+                .filter(line -> line.startsWith("NAMESPACE gamma "))
+                .findFirst()
+                .orElseThrow();
+        StoredTrust trust = StoredRecords.fromJson(
+                        RecordStore.Kind.NAMESPACE, sample.substring(sample.indexOf('{')), NamespaceRecord.class)
+                .external();
+        NamespaceRecord record = new NamespaceRecord(name, "id", null, source, NamespaceSettings.NONE, null, trust);
+        gateway.putIfRoom(gateway.find(name).orElse(null), record, Map.of(), conditions);
+    }
+}
