@@ -68,7 +68,7 @@ public final class AuditedActions {
         requireRole(ctx, operation);
         Viewer viewer = Viewer.of(ctx);
         Team team = operation.delegation().team();
-        if (team != null) { // A team can create API tokens, each of which has a user's limit.
+        if (team != null) { // Each deleted name leaves a record, so more users must not give a team a higher rate.
             limitRate(ctx, viewer.name(), recorded(viewer, operation, reason), "team " + team.id(), "your team has");
         }
         return execute(ctx, recorded(viewer, operation, reason), () -> {

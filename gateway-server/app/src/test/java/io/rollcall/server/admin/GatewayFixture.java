@@ -453,11 +453,15 @@ public final class GatewayFixture implements AutoCloseable {
      * @param namespaces the namespaces in which the role applies; pass none to grant the role in all namespaces
      */
     public Browser signedIn(String user, String role, String... namespaces) throws IOException {
-        String password = "the password of " + user;
         Role granted = Role.valueOf(role.toUpperCase(Locale.ROOT));
         RoleBindings access = namespaces.length == 0
                 ? RoleBindings.everywhere(granted)
                 : RoleBindings.in(List.of(namespaces), granted);
+        return signedIn(user, access);
+    }
+
+    public Browser signedIn(String user, RoleBindings access) throws IOException {
+        String password = "the password of " + user;
         new StoredRecords<>(store, Kind.ACCOUNT, Account.class)
                 .replace(user, null, new Account(user, access, cheapHash(password), "1", "1", null, null), List.of());
         store.notifyListeners();
