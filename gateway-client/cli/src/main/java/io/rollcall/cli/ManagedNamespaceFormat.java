@@ -21,6 +21,9 @@ final class ManagedNamespaceFormat {
             return;
         }
         List<List<String>> rows = new ArrayList<>();
+        if (namespace.hasNonNull("team")) {
+            rows.add(List.of("team", text(namespace, "team")));
+        }
         if (namespace.has("cas")) {
             addEnrollment(rows, namespace);
         } else {

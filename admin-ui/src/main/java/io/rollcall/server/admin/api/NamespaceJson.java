@@ -103,6 +103,7 @@ final class NamespaceJson {
                 .count();
         return new JsonObject()
                 .put("name", namespace.name())
+                .put("team", enrollment.teamOf(namespace.name()).map(Team::name))
                 .put("created_by", namespace.createdBy())
                 .put("created_at", namespace.createdAt())
                 .put("delete_when_idle", namespace.idleTime().map(Duration::toSeconds))

@@ -1235,10 +1235,11 @@ components:
         message: {type: string}
     ManagedNamespace:
       type: object
-      required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
+      required: [name, team, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
         kubernetes_join_token, cas, identities, outdated_identities, delete_when_idle]
       properties:
         changed: {type: boolean, description: Only in the response to a creation. False if the namespace existed.}
+        team: {type: [string, "null"], description: The team that owns the namespace.}
         name: {type: string}
         created_by: {type: string}
         created_at: {type: string, format: date-time}

@@ -67,6 +67,9 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces/managed/join-tokens/usable000000/revoke",
             "/namespaces/managed/revoke-nodes?node=2",
             "/namespaces/managed/remove-nodes?node=4&node=10",
+            "/teams",
+            "/teams/ml",
+            "/teams/ml/delete",
             "/account",
             "/accounts",
             "/accounts/admin",
@@ -116,6 +119,7 @@ class PageWalkIT extends ChromiumIT {
         addVisionTrain();
         new TestEnrollment(fixture).create("managed");
         addManaged();
+        fixture.submit("/teams", Map.of("name", "ml", "max_namespaces", "5"));
         fixture.join("alpha", TestNode.node(1));
         fixture.gateway.registry.unserve(new NamespaceName("alpha"));
         visit(

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Futures;
+import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.admin.ApiClient.Response;
 import io.rollcall.systemtests.harness.AdminCli;
@@ -89,6 +90,7 @@ class TeamsIT {
             admin.ok(apply("ml-pki", trust + ", quotas: {nodes: 7}"));
             admin.ok(apply("ml-old", "managed: true, quotas: {nodes: 9}"));
             adopted.assertUndisturbed();
+            assertThat(admin.ok("namespace show ml-old").out()).containsPattern("team +ml");
 
             AdminCli team = cli(gateway, "administrator");
             AdminCli operator = cli(gateway, "operator");
@@ -247,6 +249,22 @@ class TeamsIT {
             admin.assertFails(adoption, 1, "at most 100");
             admin.ok("namespace delete --yes " + last);
             assertThat(admin.ok(adoption).out()).contains("100 of 200");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void i5_aFileWithAReservedName_isRefusedAtTheStart_andTheOtherNamespacesAreServed() throws Exception {
+        try (InProcessGateway gateway = gateway("a").start()) {
+            AdminCli.at(gateway).ok("team create ml");
+        }
+        List<NodeRange> configured = List.of(NodeRange.parse("ml-file:1-1"), NodeRange.parse("other-file:1-1"));
+        try (InProcessGateway gateway = gateway("a").nodes(configured).start()) {
+            JsonNode lists = central(gateway).ok("GET /namespaces");
+
+            assertThat(lists.get("namespaces").findValuesAsText("name")).contains("other-file").doesNotContain("ml-file");
+            assertThat(lists.toString()).contains("reserved for the team ml");
+            AdminCli.at(gateway).assertFails("team create other --adopt", 1, "comes from the configuration file");
         }
     }
 
