@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Teams {
     /** An adoption is one transaction, and etcd accepts 128 operations in a transaction by default. */
-    static final int MAX_ADOPTED = 100;
+    private static final int MAX_ADOPTED = 100;
+
+    /** etcd refuses a request of more than 1.5 MiB by default, which would look like a failure of the store. */
+    private static final int MAX_ADOPTED_BYTES = 1 << 20;
 
     /** A write is repeated only after another gateway's write has succeeded, and each gateway sends one at a time. */
     private static final int MAX_ATTEMPTS = 100;
@@ -172,6 +175,10 @@ public final class Teams {
         if (existing.size() > MAX_ADOPTED) {
             throw new ChangeRefusedException(existing.size() + " namespaces have the team's prefix, but a team can"
                     + " adopt at most " + MAX_ADOPTED + "; delete some of them, or choose another name");
+        }
+        if (StoredRecords.toJson(existing).length() > MAX_ADOPTED_BYTES) {
+            throw new ChangeRefusedException("the records of the namespaces with the team's prefix exceed 1 MiB, which"
+                    + " is the most that a team can adopt; shorten their CRLs or trust bundles, or choose another name");
         }
         if (existing.size() > team.maxNamespaces()) {
             throw new ChangeRefusedException(

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.store.records.RecordStore;
-import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.namespace.TestNamespaces;
 import io.rollcall.server.tenant.state.NamespaceRecord.Source;
-import io.rollcall.server.testing.StoredFixtures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -82,6 +81,7 @@ class TeamsTest {
             team 2             | own ml-a   | add ml-b           | ok             | ml-a* ml-b*
             team 1             | own ml-a   | end                | conflict       | ''
             team 1             | own ml-a   | end, team 1        | conflict       | ''
+            add ml-large       | adopt 2    | add ml-xlarge      | refused        | ml-large ml-xlarge
             file ml-a          | adopt 1    | ''                 | prefix_in_use  | ml-a
             """)
     void i5_aRequestThatAnotherGatewayOvertakes_isDecidedAgain(
@@ -160,13 +160,8 @@ class TeamsTest {
 
     private static void put(Namespaces gateway, String name, Source source, List<RecordStore.Change> conditions)
             throws IOException, ChangeRefusedException {
-        String sample = StoredFixtures.lines("records.txt").stream()
-                .filter(line -> line.startsWith("NAMESPACE gamma "))
-                .findFirst()
-                .orElseThrow();
-        StoredTrust trust = StoredRecords.fromJson(
-                        RecordStore.Kind.NAMESPACE, sample.substring(sample.indexOf('{')), NamespaceRecord.class)
-                .external();
+        String crl = name.endsWith("large") ? "A".repeat(600_000) : "";
+        StoredTrust trust = new StoredTrust(Map.of(), Map.of(ExternalTrust.CRL, new StoredTrust.Content(crl, List.of())));
         NamespaceRecord record = new NamespaceRecord(name, "id", null, source, NamespaceSettings.NONE, null, trust);
         gateway.putIfRoom(gateway.find(name).orElse(null), record, Map.of(), conditions);
     }
