@@ -9,8 +9,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.testing.TestNodePort;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.Script;
@@ -191,6 +193,35 @@ class AuditRetentionIT {
             assertThat((audit.text().length() - bytes) / seconds)
                     .as("audit log bytes written per second")
                     .isLessThan(12_200);
+        }
+    }
+
+    @Test
+    void i4_aTeamsDeletedNamespaces_reduceNoOtherShare_afterARestart() throws Exception {
+        GatewayBuilder builder = GatewayBuilder.in(dir)
+                .enrollment()
+                .options(GatewayBuilder.NO_RATE_LIMITS)
+                .options(AdminCli.TOKEN_OPTION);
+        try (InProcessGateway gateway = builder.start();
+                MemberChannel flooding = node(gateway, "alpha", 1);
+                MemberChannel other = node(gateway, "beta", 1)) {
+            AdminCli admin = AdminCli.at(gateway);
+            admin.ok("team create ci");
+            for (int number = 0; number < 20; number++) {
+                admin.ok("namespace create ci-" + number);
+                admin.ok("namespace delete ci-" + number + " --reason done --yes");
+            }
+            for (int run = 1; run <= 800; run++) {
+                register(run <= 40 ? other : flooding, 1, "10.0.0." + (1 + run % 2), run);
+            }
+        }
+
+        try (InProcessGateway gateway = builder.options("--audit-max-size=512KiB").start()) {
+            await().until(() -> !new AuditLines(gateway.dataDir()).of("records-deleted").isEmpty());
+
+            assertThat(gateway.log())
+                    .anyMatch(line -> line.contains("records of alpha exceed"))
+                    .noneMatch(line -> line.contains("records of beta exceed"));
         }
     }
 }

@@ -81,6 +81,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             throws IOException {
         deletions = new Deletions(base, records, registry, cluster.audit());
         Namespaces namespaces = enrollment.state().namespaces().records();
+        deletions.all().forEach(deletion -> namespaces.updateTenant(deletion.namespace(), deletion.team()));
         deleter = new NamespaceDeleter(deletions, namespaces, registry, blocklist, records, base.clock());
         deleter.configure(base.config());
         this.enrollment = enrollment;

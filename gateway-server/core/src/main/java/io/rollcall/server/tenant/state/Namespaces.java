@@ -7,6 +7,7 @@ import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -63,14 +64,23 @@ public final class Namespaces {
         // Chunks are charged separately, because they precede and outlast their record.
         chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
         records.meter((record, count) -> {
-            if (count > 0) {
-                budget.tenants().put(record.name(), record.team());
-            } else if (records.get(record.name()).isEmpty()) {
-                budget.tenants().putDeleted(record.name(), record.team());
-            }
+            updateTenant(record.name(), record.team());
             long bytes = record.estimatedBytes() - CHUNK_BYTES * record.chunks().size();
             budget.of(record.name()).addRecords(bytes * count);
         });
+    }
+
+    /**
+     * Charges a name's use of shared resources to the tenant that its record names.
+     *
+     * @param lastTeam the ID of the team that is charged if the name has no record, or null
+     */
+    public void updateTenant(String name, @Nullable String lastTeam) {
+        Tenants tenants = budget.tenants();
+        synchronized (tenants) { // An earlier deletion must not overwrite a concurrent creation.
+            find(name)
+                    .ifPresentOrElse(record -> tenants.put(name, record.team()), () -> tenants.putDeleted(name, lastTeam));
+        }
     }
 
     public Teams teams() {
