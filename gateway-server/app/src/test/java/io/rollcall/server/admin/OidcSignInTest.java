@@ -159,6 +159,26 @@ class OidcSignInTest {
     }
 
     @Test
+    void aRuleForATeam_grantsNothingUntilTheTeamExists_andThenCoversLaterNamespaces() throws Exception {
+        fixture.close();
+        open("research=operator:team/ml", TestEnrollment.options(directory));
+        provider.groups = List.of("research");
+        Browser anna = fixture.newBrowser();
+        assertThat(signInStatus(anna)).isEqualTo(403);
+
+        TeamSetup setup = new TeamSetup(fixture);
+        setup.createTeam("ml");
+        signIn(anna);
+        setup.createNamespace("ml-old");
+        setup.deleteNamespace("ml-old");
+        setup.createNamespace("ml-db");
+
+        assertThat(anna.get("/account").body()).contains(">operator of team ml<");
+        assertThat(anna.get("/namespaces/ml-db").statusCode()).isEqualTo(200);
+        assertThat(anna.get("/namespaces/alpha").statusCode()).isEqualTo(404);
+    }
+
+    @Test
     void actions_areAuditedUnderTheSubject_evenIfTheUserIsNamedAdmin() throws Exception {
         provider.groups = List.of("admins");
         provider.claims = token -> token.claim("preferred_username", "admin");

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * install. In CI, {@code scripts/test} treats a skipped test as a failure.
  */
 public enum Tool {
+    ALERTMANAGER("prometheus-alertmanager", "prometheus-alertmanager"),
     CHROMIUM("chromium", "chromium"),
     CHROOT("chroot", "coreutils"),
     CURL("curl", "curl"),

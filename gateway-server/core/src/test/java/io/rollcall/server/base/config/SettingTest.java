@@ -102,11 +102,19 @@ class SettingTest {
                 .containsExactly(
                         new RoleMapping("/a=b", "viewer", Optional.empty(), Optional.empty()),
                         new RoleMapping("makers", "operator", NamespaceName.parse("alpha"), Optional.empty()));
-        for (String wrong : List.of("makers", "=viewer", "makers=boss", "makers=viewer:Alpha", "makers=viewer:")) {
+        for (String wrong : List.of("makers", "=viewer", "makers=boss", "makers=viewer:Alpha", "makers=viewer:", "a=viewer:team/", "a=viewer:team/ml-db")) {
             assertThatThrownBy(() -> Setting.OIDC_ROLES.parse(wrong, here))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("expected");
         }
+    }
+
+    @Test
+    void aRoleMapping_distinguishesATeamFromANamespace() {
+        assertThat(RoleMapping.parse("a=viewer:team/ml, b=viewer:team"))
+                .containsExactly(
+                        new RoleMapping("a", "viewer", Optional.empty(), Optional.of("ml")),
+                        new RoleMapping("b", "viewer", NamespaceName.parse("team"), Optional.empty()));
     }
 
     @Test

@@ -1,0 +1,391 @@
+package io.rollcall.server.admin;
+
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.ADMINISTER;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.CENTRAL;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.GRANT;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.NOTHING;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.OPERATE;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.RUN_TEAM;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.SIGN_IN;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.VIEW;
+import static io.rollcall.server.admin.RoleMatrixTest.Permission.VIEW_TEAM;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.Resources;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends each request of {@code role-matrix.txt} to the team "canary" as many kinds of caller. A caller with the route's
+ * permission must succeed. Any other caller must be refused, must change nothing, and must not see the team's name
+ * without a role in it. The gateway has etcd and OIDC, so that it serves every route.
+ */
+class RoleMatrixTest {
+    private static final String TEAM = "canary";
+
+    /** This name is the start of the other team's name, which must grant nothing. */
+    private static final String RIVAL = "can";
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(?:\\w+:)?(\\w+)}");
+    private static final int MAX_TARGETS = 400;
+
+    /** In ascending order. A role in a team or in all namespaces has all permissions up to a certain one. */
+    enum Permission {
+        NOTHING,
+        SIGN_IN,
+        VIEW,
+        VIEW_TEAM,
+        OPERATE,
+        ADMINISTER,
+        RUN_TEAM,
+        CENTRAL,
+        /** Creating accounts, roles and tokens, which even a central administrator's personal token cannot. */
+        GRANT
+    }
+
+    private record Row(Permission required, String method, String path, String body) {
+        static Row parse(String line) {
+            String[] parts = line.split(" +", 4);
+            return new Row(Permission.valueOf(parts[0]), parts[1], parts[2], parts.length == 4 ? parts[3] : "");
+        }
+
+        String route() {
+            return method + " " + path.replaceAll("\\?.*|:\\w+", "");
+        }
+
+        boolean isRead() {
+            return method.equals("GET");
+        }
+
+        boolean accepts(Caller caller) {
+            boolean isApi = path.startsWith("/api/");
+            boolean needsToken = path.equals("/metrics") || (isApi && !isRead());
+            return required != NOTHING && (caller.isToken() ? isApi || needsToken : !needsToken);
+        }
+    }
+
+    /** @param secret the API token, or the session's CSRF token */
+    private record Caller(String name, Set<Permission> permissions, Browser browser, boolean isToken, String secret) {}
+
+    /** @param text the redirect's target, if any, followed by the body */
+    private record Response(int status, String text) {
+        boolean demandsSignIn() {
+            return status == 401 || text.startsWith("/signin") || (status == 429 && text.contains("token"));
+        }
+    }
+
+    @TempDir
+    private Path directory;
+
+    private final List<Caller> callers = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+    private final Map<String, String> targets = new HashMap<>();
+    private Map<String, String> options;
+    private FakeOidcProvider provider;
+    private GatewayFixture fixture;
+    private TeamSetup setup;
+    private int namespaces;
+    private int names;
+
+    @BeforeEach
+    void start() throws Exception {
+        options = GatewayFixture.clusterOptions();
+        provider = new FakeOidcProvider();
+        options.putAll(TestEnrollment.options(directory));
+        options.putAll(GatewayFixture.oidcOptions(directory, provider, "rivals=administrator:team/" + RIVAL));
+        fixture = GatewayFixture.survivor(directory, List.of("alpha"), options);
+        targets.put("gateway", fixture.gatewayId("stopped"));
+        setup = new TeamSetup(fixture);
+        setup.createTeam(TEAM);
+        setup.createTeam(RIVAL);
+        setup.createNamespace(RIVAL + "-db");
+    }
+
+    @AfterEach
+    void stop() {
+        if (fixture != null) { // It is null if etcd is missing.
+            fixture.close();
+            provider.close();
+        }
+    }
+
+    @Test
+    @Tag("e2e")
+    void i1_everyRoute_isInTheMatrix_andProtectsATeamFromAnother() throws Exception {
+        assertThat(rows().stream().map(Row::route).distinct())
+                .as("add each new route to role-matrix.txt")
+                .containsExactlyInAnyOrderElementsOf(ConsoleEndpoints.routes(fixture.console));
+        addSession("rival", upTo(SIGN_IN), setup.member("rival", "administrator", RIVAL));
+        addToken("rival", upTo(SIGN_IN), setup.teamToken("ci", "administrator", RIVAL));
+        checkAllRows();
+    }
+
+    @Test
+    @Tag("long")
+    void i1_eachRole_hasExactlyItsPermissions() throws Exception {
+        Map<String, Permission> roles = Map.of("viewer", VIEW_TEAM, "operator", OPERATE, "administrator", RUN_TEAM);
+        for (String role : roles.keySet()) {
+            addUser("team's " + role, upTo(roles.get(role)), setup.member(role, role, TEAM));
+            addToken("team's " + role, upTo(roles.get(role)), setup.teamToken(role, role, TEAM));
+        }
+        addUser("global viewer", upTo(VIEW_TEAM), fixture.signedIn("auditor", "viewer"));
+        addUser("global operator", upTo(OPERATE), fixture.signedIn("oncall", "operator"));
+        addSession("central administrator", upTo(GRANT), setup.admin);
+        addToken("central administrator", upTo(GRANT), setup.adminToken);
+        addToken("central administrator, personal", upTo(CENTRAL), TeamSetup.personalToken(setup.admin));
+        addUser("rival from OIDC", upTo(SIGN_IN), signInWithOidc("rivals"));
+        checkAllRows();
+    }
+
+    @Test
+    @Tag("long")
+    void i1_aRoleInATeamsNamespaces_orInAnotherTeam_addsNothingInTheTeam() throws Exception {
+        String[] all = IntStream.rangeClosed(1, MAX_TARGETS)
+                .mapToObj(number -> TEAM + "-" + number)
+                .toArray(String[]::new);
+        Set<Permission> inNamespace = EnumSet.of(SIGN_IN, VIEW, OPERATE, ADMINISTER);
+        addUser("namespace's administrator", inNamespace, fixture.signedIn("nora", "administrator", all));
+
+        Browser both = setup.member("both", "viewer", TEAM);
+        TeamSetup.submit(
+                setup.admin,
+                "/accounts/both/access",
+                "role=viewer&teams=" + TEAM + "&role2=administrator&teams2=" + RIVAL);
+        both.signInAs("both", "the password of both");
+        assertThat(both.get("/account").body()).contains("administrator of team " + RIVAL + ";");
+        addUser("viewer who administers the rival", upTo(VIEW_TEAM), both);
+        checkAllRows();
+    }
+
+    @Test
+    @Tag("long")
+    void i2_aChangedRole_appliesToExistingCredentials() throws Exception {
+        addChangedUser("demoted", "administrator", "viewer", TEAM, VIEW_TEAM);
+        addChangedUser("moved", "administrator", "administrator", RIVAL, SIGN_IN);
+        addChangedUser("promoted", "viewer", "operator", TEAM, OPERATE);
+        addUser("reset", Set.of(), setup.member("reset", "administrator", TEAM));
+        setup.call("POST", "/accounts/reset/password", "");
+        checkAllRows();
+    }
+
+    private void addChangedUser(String user, String oldRole, String role, String team, Permission highest)
+            throws IOException {
+        Browser before = setup.member(user, oldRole, TEAM);
+        addSession(user + ", earlier", Set.of(), before);
+        addToken(user, upTo(highest), TeamSetup.personalToken(before));
+        addSession(user, upTo(highest), setup.changeRole(user, role, team));
+    }
+
+    @Test
+    @Tag("long")
+    void i1_aReusedName_inheritsNothing() throws Exception {
+        String first = TEAM + "-1";
+        setup.createNamespace(first);
+        addUser("deleted team", upTo(SIGN_IN), setup.member("former", "administrator", TEAM));
+        addToken("deleted team", Set.of(), setup.teamToken("ci", "administrator", TEAM));
+        addToken("deleted namespace", upTo(SIGN_IN), fixture.createToken("job", "administrator", first));
+        setup.deleteNamespace(first);
+        setup.call("DELETE", "/teams/" + TEAM, "");
+        setup.createTeam(TEAM);
+        addToken("new team", upTo(VIEW_TEAM), setup.teamToken("ci", "viewer", TEAM));
+
+        addUser("removed account", Set.of(), setup.member("anna", "administrator", TEAM));
+        setup.call("DELETE", "/accounts/anna", "");
+        setup.call("POST", "/accounts", "{'user': 'anna', 'role': 'administrator', 'teams': ['" + TEAM + "']}");
+        checkAllRows();
+        assertThat(targets).containsEntry("name", first);
+    }
+
+    private void checkAllRows() throws Exception {
+        value("name"); // The routes that list namespaces need one to hide.
+        for (Row row : rows()) {
+            for (Caller caller : callers) {
+                if (row.accepts(caller)) {
+                    check(row, caller);
+                }
+            }
+        }
+        assertThat(violations).isEmpty();
+    }
+
+    private void check(Row row, Caller caller) throws Exception {
+        String path = expand(row.path());
+        String body = expand(row.body());
+        List<Object> before = storedState();
+        Response response = send(caller, row.method(), path, body);
+        String request = "%n%s: %s %s %s: ".formatted(caller.name(), row.method(), path, body);
+
+        boolean isPermitted = caller.permissions().contains(row.required());
+        boolean isExpected = caller.permissions().isEmpty()
+                ? response.demandsSignIn()
+                : !response.demandsSignIn()
+                        && (isPermitted ? response.status() < 400 : Set.of(403, 404).contains(response.status()));
+        if (!isExpected) {
+            violations.add(request + response.status() + " " + excerpt(response.text(), "role=\"alert\""));
+        }
+        if ((!isPermitted || row.isRead()) && !storedState().equals(before)) {
+            violations.add(request + "changed the state");
+        }
+        // A refusal may repeat the names in the request, but no others.
+        String unrequested = Pattern.compile(TEAM + "[\\w-]*")
+                .matcher(response.text())
+                .replaceAll(name -> !isPermitted && (path + body).contains(name.group()) ? "" : name.group());
+        if (!caller.permissions().contains(VIEW) && unrequested.contains(TEAM)) {
+            violations.add(request + "revealed " + excerpt(unrequested, TEAM));
+        }
+        if (isPermitted && !row.isRead()) { // The request may have used up its targets.
+            PLACEHOLDER.matcher(row.path() + row.body()).results().forEach(used -> targets.remove(used.group(1)));
+        }
+    }
+
+    private static String excerpt(String text, String around) {
+        int start = Math.max(0, text.indexOf(around) - 60);
+        return text.substring(start, Math.min(text.length(), start + 300));
+    }
+
+    private List<Object> storedState() {
+        List<Object> state = new ArrayList<>();
+        EnumSet.complementOf(EnumSet.of(Kind.SESSION, Kind.API_TOKEN_USE))
+                .forEach(kind -> state.add(fixture.records(kind)));
+        if (targets.containsKey("name")) {
+            state.add(fixture.state(targets.get("name")).revision());
+        }
+        return state;
+    }
+
+    private static Response send(Caller caller, String method, String path, String body) throws Exception {
+        String[] headers =
+                caller.isToken() ? new String[] {"Authorization", "Bearer " + caller.secret()} : new String[0];
+        if (method.equals("GET")) {
+            try (Browser.Stream stream = caller.browser().events(path, headers)) {
+                boolean isEndless = stream.header("Content-Type").startsWith("text/event-stream");
+                return new Response(stream.status(), isEndless ? "" : stream.header("Location") + stream.awaitBody());
+            }
+        }
+        HttpResponse<String> response = caller.isToken()
+                ? caller.browser().sendJson(method, path, body.replace('\'', '"'), headers)
+                : caller.browser().post(path, TeamSetup.fields(body, caller.secret()));
+        return new Response(
+                response.statusCode(), response.headers().firstValue("Location").orElse("") + response.body());
+    }
+
+    private String expand(String template) throws Exception {
+        StringBuilder text = new StringBuilder();
+        Matcher placeholder = PLACEHOLDER.matcher(template);
+        while (placeholder.find()) {
+            placeholder.appendReplacement(text, value(placeholder.group(1)));
+        }
+        return placeholder.appendTail(text).toString();
+    }
+
+    private String value(String placeholder) throws Exception {
+        if (!targets.containsKey(placeholder)) {
+            targets.put(placeholder, createTarget(placeholder, "n" + ++names));
+        }
+        return targets.get(placeholder);
+    }
+
+    private String createTarget(String placeholder, String unused) throws Exception {
+        return switch (placeholder) {
+            case "team" -> TEAM;
+            case "id" -> "1";
+            case "new" -> unused;
+            case "name" -> createNamespace(TEAM + "-" + ++namespaces);
+            case "event" -> fixture.eventId("namespace=" + value("name"));
+            case "empty" -> {
+                setup.createTeam(unused);
+                yield unused;
+            }
+            case "user" -> {
+                setup.member(unused, "operator", TEAM);
+                yield unused;
+            }
+            case "token" -> {
+                setup.teamToken(unused, "viewer", TEAM);
+                yield unused;
+            }
+            case "gateway" -> {
+                Path home = Files.createDirectory(directory.resolve(unused));
+                try (GatewayFixture other = GatewayFixture.with(home, List.of("alpha"), options)) {
+                    other.gatewayId("running");
+                }
+                yield fixture.gatewayId("stopped");
+            }
+            default -> throw new AssertionError("unknown placeholder " + placeholder);
+        };
+    }
+
+    /** Creates a namespace with the join token 1, the leader 1, the stopped node 2, and a block for node 9. */
+    private String createNamespace(String name) {
+        setup.createNamespace(name);
+        TestEnrollment enrollment = new TestEnrollment(fixture);
+        JoinTokenRecord token = enrollment.addToken(name, "1", 5, Duration.ZERO);
+        enrollment.enroll(token, "node/1", Duration.ZERO);
+        enrollment.enroll(token, "node/2", Duration.ZERO);
+        fixture.join(name, TestNode.leader(1));
+        setup.call("POST", "/certificates/block", "{'member': '" + name + "/node/9', 'serial': '1f', 'reason': 'lost'}");
+        return name;
+    }
+
+    private Browser signInWithOidc(String group) throws Exception {
+        provider.groups = List.of(group);
+        Browser browser = fixture.newBrowser();
+        HttpResponse<String> start = browser.get("/signin/oidc");
+        URI callback = location(HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(location(start)).build(), HttpResponse.BodyHandlers.ofString()));
+        String cookie = start.headers().firstValue("Set-Cookie").orElseThrow().replaceFirst(";.*", "");
+        browser.get(callback.getRawPath() + "?" + callback.getRawQuery(), "Cookie", cookie);
+        return browser;
+    }
+
+    private static URI location(HttpResponse<String> redirect) {
+        return URI.create(redirect.headers().firstValue("Location").orElseThrow());
+    }
+
+    private void addUser(String name, Set<Permission> permissions, Browser browser) {
+        addSession(name, permissions, browser);
+        addToken(name + ", personal", permissions, TeamSetup.personalToken(browser));
+    }
+
+    private void addSession(String name, Set<Permission> permissions, Browser browser) {
+        callers.add(new Caller(name + " (session)", permissions, browser, false, browser.csrf()));
+    }
+
+    private void addToken(String name, Set<Permission> permissions, String secret) {
+        callers.add(new Caller(name + " (token)", permissions, fixture.newBrowser(), true, secret));
+    }
+
+    private static Set<Permission> upTo(Permission highest) {
+        return EnumSet.range(SIGN_IN, highest);
+    }
+
+    private static List<Row> rows() throws IOException {
+        return Resources.readLines(Resources.getResource("role-matrix.txt"), UTF_8).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(Row::parse)
+                .toList();
+    }
+}
