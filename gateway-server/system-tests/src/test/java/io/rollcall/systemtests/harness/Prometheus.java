@@ -51,14 +51,20 @@ public final class Prometheus implements AutoCloseable {
 
     /** Starts a server with the monitoring guide's configuration and the shipped alert rules. */
     public static Prometheus scrapeAsDocumented(RunningGateway gateway, Path dir) throws IOException {
-        Path files = Files.createDirectories(dir.resolve("prometheus/rollcall"));
+        Path home = dir.resolve("prometheus");
+        return new Prometheus(home, writeDocumentedFiles(gateway, home));
+    }
+
+    /** Writes the files that the monitoring guide's configuration names, and returns that configuration. */
+    public static String writeDocumentedFiles(RunningGateway gateway, Path home) throws IOException {
+        Path files = Files.createDirectories(home.resolve("rollcall"));
         Files.copy(Checkout.path("gateway-server/distribution/monitoring/alerts.yaml"), files.resolve("alerts.yaml"));
         Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), files.resolve("ca.pem"));
         Files.copy(gateway.dataDir().resolve("metrics-token"), files.resolve("metrics-token"));
         Matcher documented = CONFIGURATION.matcher(Files.readString(Checkout.path("docs/guides/monitoring.md")));
         assertThat(documented.find()).isTrue();
         String target = URI.create(gateway.consoleUrl()).getAuthority();
-        return new Prometheus(files.getParent(), documented.group(1).replace("gateway.example.org:8443", target));
+        return documented.group(1).replace("gateway.example.org:8443", target);
     }
 
     /** Returns the series that the expression yields at the given time. */
