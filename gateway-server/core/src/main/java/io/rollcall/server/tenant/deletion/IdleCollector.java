@@ -60,6 +60,9 @@ final class IdleCollector {
     /** A gateway that never acknowledges the mark must not keep nodes out. */
     private static final Duration MAX_CLOSING_TIME = Duration.ofSeconds(30);
 
+    /** A deletion record keeps one entry per name, so varying names could displace the entry of a user. */
+    private static final String DELETED_BY = "the gateway (idle)";
+
     private static final long WAIT_SECONDS = 10;
 
     private final EnrollmentState enrollment;
@@ -205,7 +208,7 @@ final class IdleCollector {
                 .with("message", cause);
         audit.trail().record(event.get().accepted());
         try {
-            deleter.startIfUnchanged("the gateway (" + cause + ")", marked);
+            deleter.startIfUnchanged(DELETED_BY, marked);
         } catch (IOException e) {
             audit.trail().enqueue(event.get().refused("FAILED"));
             throw e;
