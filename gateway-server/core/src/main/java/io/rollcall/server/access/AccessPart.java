@@ -16,6 +16,7 @@ import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.registry.Freshness;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -56,6 +57,12 @@ public record AccessPart(
 
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         TokenCache tokens = new TokenCache();
+        Runnable trimCaches = () -> {
+            Set<Long> active = policies.activeGenerations();
+            trust.retainGenerations(active);
+            tokens.retainGenerations(active);
+        };
+        base.threads().sweeps.repeat(trimCaches, Duration.ofSeconds(10));
         Connections connections = new Connections(policies, quotas, trust, tokens, listener, freshness, clock);
 
         ConnectionSweeper sweeper = new ConnectionSweeper(connections, threads.sweeps, base.ticker());

@@ -194,6 +194,12 @@ public final class ConsoleHttp {
                 .body());
     }
 
+    /** Creates an API token that belongs to a team, and returns its secret. */
+    public String addTeamToken(String name, String role, String team) throws IOException, InterruptedException {
+        return secret(submit("/api-tokens/team", Map.of("token", name, "lifetime", "1d", "role", role, "teams", team))
+                .body());
+    }
+
     private static String secret(String page) {
         Matcher secret = SECRET.matcher(page);
         if (!secret.find()) {

@@ -7,6 +7,7 @@ import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,11 @@ public final class TokenCache {
     /** Returns the number of full token verifications since startup. Cache hits are not counted. */
     public long verifications() {
         return verifications.sum();
+    }
+
+    /** Frees the tokens, and thus the keys, of policies that have been replaced or deleted. */
+    public void retainGenerations(Set<Long> active) {
+        cache.asMap().values().removeIf(token -> !active.contains(token.generation()));
     }
 
     /** Returns the number of tokens in the shared cache. */

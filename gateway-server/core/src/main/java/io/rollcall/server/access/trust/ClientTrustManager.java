@@ -20,6 +20,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,6 +148,11 @@ public final class ClientTrustManager extends ChainTrustManager {
         }
         cache.put(chainHash, validation);
         return validation;
+    }
+
+    /** Frees the results, and thus the CAs, of policies that have been replaced or deleted. */
+    public void retainGenerations(Set<Long> active) {
+        cache.asMap().values().removeIf(cached -> !active.contains(cached.generation()));
     }
 
     /** Every revocation gives the namespace's policy a new generation, which makes the cached results outdated. */

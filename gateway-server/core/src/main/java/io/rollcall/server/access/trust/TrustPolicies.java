@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -178,5 +179,10 @@ public final class TrustPolicies {
     private Optional<TokenKeys> keys(NamespaceName namespace) {
         return Optional.ofNullable(active.get(namespace))
                 .map(policy -> policy.tokens().keys().keysOrNull());
+    }
+
+    /** Returns the generations of the active policies. No generation is ever used again, in any namespace. */
+    public Set<Long> activeGenerations() {
+        return active.values().stream().map(TrustPolicy::generation).collect(Collectors.toSet());
     }
 }

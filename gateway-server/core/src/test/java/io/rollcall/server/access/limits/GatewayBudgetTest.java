@@ -79,6 +79,26 @@ class GatewayBudgetTest {
     }
 
     @Test
+    void aBudget_isDropped_onlyAfterAWholePeriodWithoutUse() {
+        serve("served", 0);
+        budget.of("connected").openConnection();
+        budget.of("calling").tryOpen(1);
+        budget.of("recorded").addRecords(1);
+        budget.of("enrolled").addIdentities(1);
+        NamespaceBudget requested = budget.of("requested");
+        NamespaceBudget late = budget.of("late");
+        serve("deleted", 3);
+        budget.end(new NamespaceName("deleted"));
+        assertThat(budget.dropUnused()).isEmpty();
+
+        assertThat(budget.of("requested")).isSameAs(requested);
+        late.openConnection();
+
+        assertThat(budget.dropUnused()).containsExactly(new NamespaceName("deleted"));
+        assertThat(budget.of("late")).isSameAs(late);
+    }
+
+    @Test
     void i4_aThousandNamespaces_eachAdmitFiveNodes_afterAnotherHasBorrowedEverything() {
         IntStream.range(1, 1_000).forEach(number -> serve("tenant-" + number, 0));
         assertThat(borrowAll(serve("greedy", 0))).isBetween(32L << 20, 100L << 20);
