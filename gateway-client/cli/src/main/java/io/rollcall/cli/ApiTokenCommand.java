@@ -32,6 +32,7 @@ final class ApiTokenCommand {
             name = "create",
             description = {
                 "Creates an API token, and writes it to a new file in the format of admin.json.",
+                "A token with a role in only one team belongs to that team. Personal and team tokens cannot run this command.",
                 "If the token exists with the same access, and the file still works, the command changes nothing."
             },
             footer = "  rollcall api-token create alpha-admin --namespace alpha --output alpha.json")
@@ -119,6 +120,7 @@ final class ApiTokenCommand {
             if (api.get("/api-tokens")
                     .path("api_tokens")
                     .valueStream()
+                    .filter(token -> !token.hasNonNull("owner") || text(token, "owner").startsWith("team/"))
                     .noneMatch(token -> text(token, "name").equalsIgnoreCase(name)
                             && roles(token).equals(wanted))) {
                 throw new AdminException(

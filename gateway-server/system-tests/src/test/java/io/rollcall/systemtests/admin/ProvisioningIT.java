@@ -98,7 +98,8 @@ class ProvisioningIT {
             }
         }
         state.add(running.admin().record("alpha").orElseThrow());
-        state.add(admin.ok("api-token list --json").out());
+        // A repeated run tests the tenant's file, which counts as a use of its token.
+        state.add(admin.ok("api-token list --json").out().replaceAll("\"last_used_at\":[^,}]*", ""));
         List<String> actions = Pattern.compile("(create|configure)-(namespace|api-token)")
                 .matcher(new AuditLines(running.gateway().dataDir()).text())
                 .results()
