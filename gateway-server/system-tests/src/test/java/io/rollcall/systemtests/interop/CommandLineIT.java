@@ -628,7 +628,7 @@ class CommandLineIT {
         }
         arguments.addAll(List.of("--cacert", ca));
         try (Command complete = new Command(arguments.toArray(String[]::new))) {
-            assertThat(complete.awaitExit(EXIT_OK)).hasSize(8);
+            assertThat(complete.awaitExit(EXIT_OK)).hasSize(9);
         }
 
         Path secret = Files.createDirectory(testDir.resolve("secret"));
