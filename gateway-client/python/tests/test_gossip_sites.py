@@ -16,7 +16,8 @@ from test_gossip_learning import EXAMPLE, needs_libraries
 GUIDE = ROOT / "docs" / "guides" / "sites.md"
 CREATE_KEY, START_HUB, ADD_PEER, START_TUNNEL = code_blocks(GUIDE, "Connect the sites with WireGuard")
 CREATE_NAMESPACE, ENROLL, START_NODE = code_blocks(GUIDE, "Start the nodes")
-STATUS, DOCTOR = code_blocks(GUIDE, "Check the connections")[0].splitlines()
+# All machines share the cores, so the first call of a new JVM can exceed the default timeout.
+STATUS, DOCTOR = (f"{line} --timeout 60s" for line in code_blocks(GUIDE, "Check the connections")[0].splitlines())
 HOST_NETWORK, PUBLISHED_PORTS = code_blocks(GUIDE, "Run a node in Docker")
 RUN_TIMEOUT = 5 * TIMEOUT
 
@@ -97,7 +98,7 @@ class SitesTest(unittest.TestCase):
         return machines
 
     def await_status(self, machine, pattern):
-        eventually(lambda: re.search(pattern, machine.run(f"sleep 2; {STATUS} --timeout 60s")), pattern, 2 * TIMEOUT)
+        eventually(lambda: re.search(pattern, machine.run(f"sleep 2; {STATUS}")), pattern, 2 * TIMEOUT)
 
     def await_healthy(self, count, namespace="study"):
         self.hub.run(f"rollcall status {namespace} --wait 60s --nodes {count}")
