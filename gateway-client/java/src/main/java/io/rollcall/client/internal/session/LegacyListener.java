@@ -79,6 +79,11 @@ final class LegacyListener implements SessionListener {
     }
 
     @Override
+    public void addressLost(String host) {
+        target.addressLost(host);
+    }
+
+    @Override
     public void outage(GatewayException cause) {
         target.outage(cause);
     }
