@@ -117,6 +117,17 @@ class MemberTest(GatewayCase):
             self.addCleanup(cleanup)
         return process
 
+    def test_closing_between_two_epochs_removes_the_previous_session(self):
+        holder = self.join(0)
+        holder.wait_for_start()
+        waiting = self.join(1)
+        self.assert_waits_for(waiting, "node 0")
+        with mock.patch.object(waiting._loop, "_send_registration", side_effect=GatewayError("busy", "UNAVAILABLE")):
+            holder.close()
+            eventually(lambda: waiting.state is SessionState.REJOINING, "the next epoch")
+            waiting.close()
+        self.assertEqual([], list(self.operator(self.gateway).nodes()))
+
     def test_start_warns_only_if_it_is_used_without_with(self):
         member = self.join(1)
         for wrapper, statement in ((member, "with"), (aio.ClusterMember(member), "async with")):

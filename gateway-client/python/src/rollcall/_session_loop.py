@@ -290,10 +290,14 @@ class SessionLoop:
             self._thread.join()
         self._updater.close()
         if was_open and remove:
-            self._leave(self.incarnation, min(self._calls.timeout, _LEAVE_TIMEOUT))
+            timeout = min(self._calls.timeout, _LEAVE_TIMEOUT)
+            # Until a new session has registered, as in the next epoch, the previous one may still be listed.
+            if self._leave(self.incarnation, timeout) and self.latest and self.latest.incarnation != self.incarnation:
+                self._leave(self.latest.incarnation, timeout)
         self._on_end()
 
-    def _leave(self, incarnation: int, timeout: float) -> None:
+    def _leave(self, incarnation: int, timeout: float) -> bool:
+        """Returns whether the call has succeeded."""
         request = pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation, retire=self.is_retiring)
         try:
             self._calls.call(REMOVE_NODE, request, timeout)
@@ -301,6 +305,8 @@ class SessionLoop:
             _log.info(
                 "Node %s could not deregister, so it may stay registered until its lease expires: %s", self.node_id, e
             )
+            return False
+        return True
 
     def _run(self) -> None:
         try:

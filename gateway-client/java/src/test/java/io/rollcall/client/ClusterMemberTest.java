@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.session.SessionLoop;
@@ -27,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +109,38 @@ class ClusterMemberTest {
         gateway.recover();
 
         until(() -> !member.view().orElseThrow().readyMembers().isEmpty());
+    }
+
+    @Test
+    void closingBetweenTwoEpochs_removesThePreviousSession() throws Exception {
+        AtomicBoolean isThrottled = new AtomicBoolean();
+        ClientInterceptor throttle = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                if (isThrottled.get() && "RegisterNode".equals(method.getBareMethodName())) {
+                    throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
+                }
+                return next.newCall(method, options);
+            }
+        };
+        ClusterMember holder = inMemory(1);
+        holder.awaitStart(TIMEOUT);
+        GatewayClient client = GatewayClient.builder()
+                .target(gateway.target())
+                .plaintextForTests(2)
+                .intercept(throttle)
+                .build();
+        clients.add(client);
+        ClusterMember waiting = client.join(NODE);
+        until(() -> waiting.state() == SessionState.REGISTERED);
+        isThrottled.set(true);
+        holder.close();
+        until(() -> waiting.state() == SessionState.REJOINING);
+
+        waiting.close();
+
+        assertThat(gateway.isRegistered(2)).isFalse();
     }
 
     @Test

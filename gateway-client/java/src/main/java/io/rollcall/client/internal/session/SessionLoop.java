@@ -567,26 +567,33 @@ public final class SessionLoop {
     /** Like {@link #closeAndLeave()}, with a request whose fields state why the node leaves. */
     void closeAndLeave(RemoveNodeRequest.Builder removal) {
         if (close()) {
-            leave(incarnation, removal);
+            long current = incarnation;
+            Registration latest = registration;
+            // Until a new session has registered, as in the next epoch, the previous one may still be listed.
+            if (leave(current, removal) && latest != null && latest.incarnation() != current) {
+                leave(latest.incarnation(), removal);
+            }
         }
     }
 
     /**
      * Deregisters the node and then closes the heartbeat stream. If the stream were closed first, the gateway would
-     * suspect that the node had failed.
+     * suspect that the node had failed. Returns whether the call has succeeded.
      */
-    private void leave(long sessionToEnd, RemoveNodeRequest.Builder removal) {
+    private boolean leave(long sessionToEnd, RemoveNodeRequest.Builder removal) {
         RemoveNodeRequest request =
                 removal.setNodeId(nodeId).setIncarnation(sessionToEnd).build();
         // Clear the interrupt flag temporarily, because a pending interrupt would cancel the call immediately.
         boolean interrupted = Thread.interrupted();
         try {
             calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request, LEAVE_DEADLINE);
+            return true;
         } catch (Throwable e) { // The application's interceptors can throw anything.
             log.warn(
                     "Node {} could not deregister, so it stays registered until its lease expires: {}",
                     nodeId,
                     e.getMessage());
+            return false;
         } finally {
             heartbeats.close();
             if (interrupted) {
