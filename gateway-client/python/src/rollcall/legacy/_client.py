@@ -262,8 +262,9 @@ class GRPCGatewayClient:
         # A node that has joined may still run its cluster, so it never requests another epoch (B4).
         is_new = self._session is None or self._is_waiting
         if is_new and client.stats().bootstrap_policy == "when-empty":
+            previous = next((node for node in client.nodes() if node.id == client.node_id), None)
             member = client.join(*address, capabilities=capabilities, metadata=metadata, listener=listener)
-            self._join = LegacyJoin(member, self.timeout)
+            self._join = LegacyJoin(member, previous, self.timeout)
             session = EligibleSession(client._calls, member._loop)
         else:
             epoch = self._joined.epoch if self._joined else 0

@@ -11,6 +11,7 @@ from .._model import ClusterStart, Node, Registration
 from .._watch import ClusterView
 
 _MAX_LEADER_WAIT = 1.0
+_CRASH_DETECTION_TIME = 5.0  # This exceeds the defaults of stream-grace and of the next sweep together.
 
 
 class LegacyJoin:
@@ -20,12 +21,19 @@ class LegacyJoin:
     Only one thread at a time may wait.
     """
 
-    def __init__(self, member: ClusterMember, timeout: float) -> None:
-        """Waits for one attempt to register. If that fails, closes the member and raises the failure."""
+    def __init__(self, member: ClusterMember, previous: Optional[Node], timeout: float) -> None:
+        """Waits for one attempt to register. If that fails, closes the member and raises the failure.
+
+        ``previous`` is the entry that the node's id had before the member registered.
+        """
         self.member = member
         self.result: Optional[Registration] = None
         """The node's grant or its ready peers, or None while it is waiting."""
         self._reported: Optional[ClusterStart] = None  # The start whose ready report may have been applied.
+        # If the node's previous process has not left, its peers may have exited too, and still be listed as ready.
+        # Joining them would keep their epoch alive, so that no node would ever bootstrap.
+        self._doubtful_epoch = previous.epoch if previous and not (previous.joining or previous.unready) else 0
+        self._doubtful_until = time.monotonic() + _CRASH_DETECTION_TIME
         loop = member._loop
         try:
             with contextlib.suppress(TimeoutError):
@@ -40,10 +48,28 @@ class LegacyJoin:
 
     def peek(self) -> Optional[ClusterStart]:
         """Returns the start that :meth:`wait_until_ready` would report now, if there is one."""
-        return None if self.member.state.is_terminal else self._reported or self.member._find_start()
+        if self.member.state.is_terminal or not self._can_trust(self.member.view):
+            return None
+        return self._reported or self.member._find_start()
+
+    def _can_trust(self, view: Optional[ClusterView]) -> bool:
+        is_other_epoch = view is not None and view.epoch != self._doubtful_epoch
+        return not self._doubtful_epoch or is_other_epoch or time.monotonic() >= self._doubtful_until
+
+    def _wait_for_crash_detection(self, deadline: float) -> None:
+        if self._can_trust(self.member.view):
+            return
+        with contextlib.suppress(TimeoutError):
+            self.member.wait_for_view(self._can_trust, timeout=_until(min(deadline, self._doubtful_until)))
+        if not self._can_trust(self.member.view):
+            raise TimeoutError(
+                f"node {self.member.node_id} is still waiting for the gateway to detect whether the peers of its"
+                " previous process have exited too"
+            )
 
     def wait_until_ready(self, deadline: float) -> Registration:
         """Raises a TimeoutError that states what the node is waiting for. ``deadline`` is a monotonic time."""
+        self._wait_for_crash_detection(deadline)
         while self.result is None:
             start = self._reported = self._reported or self.member.wait_for_start(timeout=_until(deadline))
             try:

@@ -17,6 +17,7 @@ import io.rollcall.client.internal.session.RegisteredSession;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +67,9 @@ public final class ClusterMembership {
         boolean isNew = !hasJoined && description.leaderEligible() && description.memberOfEpoch() == 0;
         LegacyJoin step = readyStep;
         if (isNew && (step == null || !step.resume(description, listener))) {
-            step = readPolicy(deadline).equals("when-empty") ? new LegacyJoin(client, description, listener) : null;
+            step = read(client::stats, deadline).bootstrapPolicy().equals("when-empty")
+                    ? new LegacyJoin(client, description, listener, read(() -> client.nodes().nodes(), deadline))
+                    : null;
             readyStep = step;
         }
         Duration left = Duration.ofNanos(deadline - System.nanoTime());
@@ -77,17 +80,17 @@ public final class ClusterMembership {
         return joined;
     }
 
-    private String readPolicy(long deadline) {
+    private static <T> T read(Supplier<T> call, long deadline) {
         Backoff backoff = new Backoff(new SecureRandom());
         while (true) {
             try {
-                return client.stats().bootstrapPolicy();
+                return call.get();
             } catch (GatewayException e) {
                 Duration pause = backoff.next(e, MAX_BACKOFF);
                 if (!e.isTransient() || pause.toNanos() >= deadline - System.nanoTime()) {
                     throw e;
                 }
-                log.info("Cannot read the bootstrap policy; retrying in {} ms: {}", pause.toMillis(), e.getMessage());
+                log.info("Cannot read the namespace; retrying in {} ms: {}", pause.toMillis(), e.getMessage());
                 try {
                     Thread.sleep(pause.toMillis());
                 } catch (InterruptedException interrupted) {

@@ -73,6 +73,20 @@ class WhenEmptyTest implements SessionListener {
     }
 
     @Test
+    void b4_aRestartedNode_doesNotJoinMembersThatMayHaveExitedWithIt() throws Exception {
+        ClusterMember old = other.join(NODE);
+        old.start(start -> {});
+        client.join(NODE).start(start -> {});
+        RaftNode node = new RaftNode(new ClusterMembership(client, Duration.ofMillis(200)));
+
+        assertThatThrownBy(() -> node.joinCluster(NODE)).hasMessageContaining("previous process");
+        old.close();
+
+        await().ignoreException(GatewayException.class)
+                .until(() -> node.joinCluster(NODE), DiscoverySession::isBootstrap);
+    }
+
+    @Test
     void b10_aLegacyNode_belongsToTheUnnamedRun() throws Exception {
         other.join(NODE.run("seed-3")).start(start -> {});
         RaftNode node = new RaftNode(new ClusterMembership(client, Duration.ofMillis(50)));

@@ -33,9 +33,17 @@ public final class LegacyJoin {
     private static final Logger log = LoggerFactory.getLogger(LegacyJoin.class);
     private static final Duration MAX_LEADER_WAIT = Duration.ofSeconds(1);
 
+    /** Exceeds the defaults of {@code stream-grace} and of the next sweep together. */
+    private static final Duration CRASH_DETECTION_TIME = Duration.ofSeconds(5);
+
     private final ClientContext context;
     private final LegacyListener events;
     private final ClusterMember member;
+
+    /** The epoch in which the node's previous process was still listed as ready, or 0 if there is none. */
+    private final long doubtfulEpoch;
+
+    private final long doubtfulUntil;
 
     /** The start whose ready report may have been applied, or null if there is none. */
     private @Nullable ClusterStart reported;
@@ -43,10 +51,18 @@ public final class LegacyJoin {
     /** The registration that {@link #await} has returned, or null while the node is waiting. */
     private volatile @Nullable Registration result;
 
-    public LegacyJoin(GatewayClient client, NodeDescription description, SessionListener listener) {
+    /** @param listed the namespace's nodes before this node registers */
+    public LegacyJoin(GatewayClient client, NodeDescription description, SessionListener listener, List<Node> listed) {
         context = GatewayChannel.contextOf(client.channel());
         events = new LegacyListener(listener);
         member = client.join(description, events);
+        int self = member.nodeId();
+        doubtfulEpoch = listed.stream()
+                .filter(node -> node.id() == self && !node.joining() && !node.unready())
+                .mapToLong(Node::epoch)
+                .findFirst()
+                .orElse(0);
+        doubtfulUntil = System.nanoTime() + CRASH_DETECTION_TIME.toNanos();
     }
 
     /** Continues a wait that has timed out. Returns false if its session has ended. */
@@ -68,6 +84,7 @@ public final class LegacyJoin {
         long deadline = System.nanoTime() + timeout.toNanos();
         SessionLoop loop = events.loop();
         try {
+            awaitCrashDetection(deadline);
             ClusterStart start = awaitReady(deadline);
             LegacySession session = new LegacySession(context.calls(), loop, new SystemScheduler(), this);
             context.closeWithClient(session);
@@ -87,6 +104,25 @@ public final class LegacyJoin {
         } catch (GatewayException e) {
             close();
             throw e;
+        }
+    }
+
+    /**
+     * If the node's previous process has not left, its peers may have exited too, and still be listed as ready. Joining
+     * them would keep their epoch alive, so that no node would ever bootstrap.
+     */
+    private void awaitCrashDetection(long deadline) throws InterruptedException, TimeoutException {
+        if (doubtfulEpoch == 0) {
+            return;
+        }
+        boolean outlastsCall = doubtfulUntil - deadline > 0;
+        try {
+            member.awaitView(view -> view.epoch() != doubtfulEpoch, until(outlastsCall ? deadline : doubtfulUntil));
+        } catch (TimeoutException e) {
+            if (outlastsCall) {
+                throw new TimeoutException("node " + member.nodeId() + " is still waiting for the gateway to detect"
+                        + " whether the peers of its previous process have exited too");
+            }
         }
     }
 
