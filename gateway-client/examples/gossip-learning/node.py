@@ -156,7 +156,7 @@ def stop(*_):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--gateway", help="the gateway's address, as HOST:PORT (default: that of the enrollment)")
-    parser.add_argument("--credentials", required=True, help="the directory with this node's credentials")
+    parser.add_argument("--credentials", help="the directory with this node's credentials (default: $ROLLCALL_CREDENTIALS)")
     mode = parser.add_mutually_exclusive_group(required=True)
     mode.add_argument("--state", type=Path, help="the directory that keeps the Raft log and the model across restarts")
     mode.add_argument("--run", help="the name of a run that keeps no state; needs the bootstrap policy when-empty")
@@ -167,7 +167,7 @@ def main():
     parser.add_argument("--round-interval", default=1.0, type=float, help="the minimum duration of a round in seconds")
     parser.add_argument("--rounds", default=0, type=int, help="finish when all nodes reach this round (default: never)")
     options = parser.parse_args()
-    logging.basicConfig(level=logging.INFO, format=f"{Path(options.credentials).name}: %(message)s")
+    logging.basicConfig(level=logging.INFO, format=f"{Path(options.credentials or 'node').name}: %(message)s")
     for number in signal.SIGINT, signal.SIGTERM:
         signal.signal(number, stop)
     try:
