@@ -156,7 +156,9 @@ def stop(*_):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--gateway", help="the gateway's address, as HOST:PORT (default: that of the enrollment)")
-    parser.add_argument("--credentials", help="the directory with this node's credentials (default: $ROLLCALL_CREDENTIALS)")
+    parser.add_argument(
+        "--credentials", help="the directory with this node's credentials (default: $ROLLCALL_CREDENTIALS)"
+    )
     mode = parser.add_mutually_exclusive_group(required=True)
     mode.add_argument("--state", type=Path, help="the directory that keeps the Raft log and the model across restarts")
     mode.add_argument("--run", help="the name of a run that keeps no state; needs the bootstrap policy when-empty")

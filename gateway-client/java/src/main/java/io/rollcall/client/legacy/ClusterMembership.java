@@ -68,7 +68,11 @@ public final class ClusterMembership {
         LegacyJoin step = readyStep;
         if (isNew && (step == null || !step.resume(description, listener))) {
             step = read(client::stats, deadline).bootstrapPolicy().equals("when-empty")
-                    ? new LegacyJoin(client, description, listener, read(() -> client.nodes().nodes(), deadline))
+                    ? new LegacyJoin(
+                            client,
+                            description,
+                            listener,
+                            read(() -> client.nodes().nodes(), deadline))
                     : null;
             readyStep = step;
         }
