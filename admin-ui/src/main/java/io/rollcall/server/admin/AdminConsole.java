@@ -185,7 +185,13 @@ public final class AdminConsole implements AutoCloseable {
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
         accounts = new Accounts(
-                store, settings.get(Setting.DATA_DIR), https.host(), InitialPassword.of(settings), tenants, random, clock);
+                store,
+                settings.get(Setting.DATA_DIR),
+                https.host(),
+                InitialPassword.of(settings),
+                tenants,
+                random,
+                clock);
         reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
         reset.poll();
         String oidcVersion = provider.map(OidcSettings::version).orElse("");
@@ -213,10 +219,8 @@ public final class AdminConsole implements AutoCloseable {
         server = Javalin.create(config -> {
             config.jsonMapper(ConsoleJson.mapper());
             https.configure(config, MAX_BODY_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());
-            config.jetty.modifyServer(jetty -> jetty.insertHandler(
-                    new MisdirectedGrpcHandler(() -> facades.forRoles(RoleBindings.NONE)
-                            .gateway()
-                            .address())));
+            config.jetty.modifyServer(jetty -> jetty.insertHandler(new MisdirectedGrpcHandler(
+                    () -> facades.forRoles(RoleBindings.NONE).gateway().address())));
 
             SecurityHeaders.register(config.routes);
             MalformedRequests.register(config.routes);
@@ -226,8 +230,8 @@ public final class AdminConsole implements AutoCloseable {
             assets.register(config.routes);
             new SignInPage(accounts, sessions, new SignInLimiter(ticker), pages, audit, provider.isPresent())
                     .register(config.routes);
-            provider.map(oidc ->
-                            new OidcSignInPage(oidc, teamRoles, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
+            provider.map(oidc -> new OidcSignInPage(
+                            oidc, teamRoles, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
             new AccountPage(accounts, sessions, FailureCounter.forPasswords(ticker), pages, audit, actions)
                     .register(config.routes);

@@ -115,7 +115,12 @@ public record ConsoleAudit(Audit audit, Clock clock) {
             // A failure corrects an earlier "accepted" record, so it is never suppressed. The console limits actions.
             audit.trail().enqueue(permitted(user, address, action).refused(reason.name()));
         } else if (audit.limiter()
-                .tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), caller(CallerNames.principal(user)), budget)) {
+                .tryAcquire(
+                        Kind.CONSOLE_ACTION,
+                        namespace(action),
+                        reason.name(),
+                        caller(CallerNames.principal(user)),
+                        budget)) {
             audit.trail().enqueue(event(user, address, action).refused(reason.name()));
         }
     }

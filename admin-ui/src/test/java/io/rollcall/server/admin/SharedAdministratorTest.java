@@ -31,7 +31,13 @@ class SharedAdministratorTest {
     private Accounts start(String gateway, Optional<InitialPassword> password) {
         try {
             return new Accounts(
-                    store, dir.resolve(gateway), "localhost", password, new Tenants(), new SecureRandom(), new TestClock());
+                    store,
+                    dir.resolve(gateway),
+                    "localhost",
+                    password,
+                    new Tenants(),
+                    new SecureRandom(),
+                    new TestClock());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -120,7 +120,8 @@ final class ApiTokenCommand {
             if (api.get("/api-tokens")
                     .path("api_tokens")
                     .valueStream()
-                    .filter(token -> !token.hasNonNull("owner") || text(token, "owner").startsWith("team/"))
+                    .filter(token ->
+                            !token.hasNonNull("owner") || text(token, "owner").startsWith("team/"))
                     .noneMatch(token -> text(token, "name").equalsIgnoreCase(name)
                             && roles(token).equals(wanted))) {
                 throw new AdminException(

@@ -46,7 +46,8 @@ final class ManagedNamespaceFormat {
 
         rows.add(List.of("created", time(namespace, "created_at") + " by " + text(namespace, "created_by")));
         if (namespace.hasNonNull("delete_when_idle")) {
-            Duration idleTime = Duration.ofSeconds(namespace.path("delete_when_idle").asLong());
+            Duration idleTime =
+                    Duration.ofSeconds(namespace.path("delete_when_idle").asLong());
             rows.add(List.of("delete when idle", Durations.format(idleTime)));
         }
         rows.add(List.of("credential lifetime", Durations.format(lifetime)));

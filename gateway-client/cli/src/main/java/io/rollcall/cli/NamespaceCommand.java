@@ -80,7 +80,8 @@ final class NamespaceCommand {
                 body.put("delete_when_idle", idleTime);
             }
             JsonNode created = api.send("POST", "/namespaces", body);
-            String result = "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged");
+            String result =
+                    "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged");
             if (printsToken) {
                 output.note(result);
                 printToken(api, created);

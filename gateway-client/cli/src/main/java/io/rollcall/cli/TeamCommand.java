@@ -168,6 +168,7 @@ final class TeamCommand {
     }
 
     private static String usage(JsonNode team) {
-        return team.path("namespaces").size() + " of " + team.path("max_namespaces").asInt();
+        return team.path("namespaces").size() + " of "
+                + team.path("max_namespaces").asInt();
     }
 }

@@ -35,7 +35,9 @@ public record AccessFields(List<Row> rows) {
      */
     public record Row(String role, String scope, String teams, String namespaces) {
         public boolean isEmpty() {
-            return !scope.equals(ALL) && split(teams).isEmpty() && split(namespaces).isEmpty();
+            return !scope.equals(ALL)
+                    && split(teams).isEmpty()
+                    && split(namespaces).isEmpty();
         }
 
         private RoleBindings toAccess(AdminFacade gateway) {

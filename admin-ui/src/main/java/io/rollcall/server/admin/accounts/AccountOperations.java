@@ -56,7 +56,8 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
 
     /** Returns the credentials that a user may still hold if the account keeps only the given roles. */
     List<IssuedCredential> credentials(Context ctx, Account account, RoleBindings remaining) {
-        return IssuedCredential.of(account, remaining, tokens.all(), Viewer.of(ctx).facade(), clock.instant());
+        return IssuedCredential.of(
+                account, remaining, tokens.all(), Viewer.of(ctx).facade(), clock.instant());
     }
 
     /** Replaces the account's roles, and returns its {@link #credentials}. */

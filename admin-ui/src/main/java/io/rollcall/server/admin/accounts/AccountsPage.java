@@ -49,7 +49,9 @@ public record AccountsPage(AccountOperations operations, Pages pages, Clock cloc
         String name = Parameters.formValue(ctx, "user").toLowerCase(Locale.ROOT);
         AccessFields fields = AccessFields.from(ctx);
         try {
-            showIssued(ctx, operations.add(ctx, name, fields.toAccess(Viewer.of(ctx).facade())));
+            showIssued(
+                    ctx,
+                    operations.add(ctx, name, fields.toAccess(Viewer.of(ctx).facade())));
         } catch (IllegalArgumentException e) {
             showList(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), null, name, fields, String.valueOf(e.getMessage()));
         }

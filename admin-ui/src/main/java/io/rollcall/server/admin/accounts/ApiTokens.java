@@ -122,8 +122,9 @@ public final class ApiTokens {
         List<Listed> found = new ArrayList<>();
         tokens.matching(filter.and(token -> !isPastRetention(token))).forEach((key, stored) -> owners.current(stored)
                 .ifPresent(token -> found.add(new Listed(key, token, uses.last(key)))));
-        found.sort(Comparator.comparing((Listed listed) -> listed.token().owner().name())
-                .thenComparing(listed -> listed.token().name()));
+        found.sort(
+                Comparator.comparing((Listed listed) -> listed.token().owner().name())
+                        .thenComparing(listed -> listed.token().name()));
         return found;
     }
 
@@ -186,7 +187,8 @@ public final class ApiTokens {
         Map<String, ApiToken> existing = sameIndex(token);
         for (Map.Entry<String, ApiToken> old : existing.entrySet()) {
             if (hasEnded(old.getValue(), token)
-                    && (existing.size() >= MAX_PER_OWNER || old.getValue().name().equals(token.name()))) {
+                    && (existing.size() >= MAX_PER_OWNER
+                            || old.getValue().name().equals(token.name()))) {
                 remove(old.getKey(), conditions);
                 return makeRoom(token, conditions);
             }
@@ -196,7 +198,8 @@ public final class ApiTokens {
 
     /** Compares with the newer token's owner, which its write conditions confirm, because the cache may be behind. */
     private static boolean hasEnded(ApiToken old, ApiToken newer) {
-        return old.isExpired(newer.createdAt()) || !old.owner().version().equals(newer.owner().version());
+        return old.isExpired(newer.createdAt())
+                || !old.owner().version().equals(newer.owner().version());
     }
 
     private Map<String, ApiToken> sameIndex(ApiToken token) {
@@ -218,7 +221,8 @@ public final class ApiTokens {
             return switch (token.owner().type()) {
                 case GATEWAY -> token.name();
                 case TEAM -> "team/" + token.owner().version();
-                case ACCOUNT, OIDC_USER -> "user/" + Secrets.fingerprint(token.owner().name());
+                case ACCOUNT, OIDC_USER ->
+                    "user/" + Secrets.fingerprint(token.owner().name());
             };
         }
 
@@ -282,7 +286,8 @@ public final class ApiTokens {
         for (Map.Entry<String, ApiToken> stored :
                 tokens.matching(token -> token.access().hasRoleIn(namespace)).entrySet()) {
             ApiToken token = stored.getValue();
-            tokens.replace(stored.getKey(), token, token.withAccess(token.access().without(namespace)), conditions);
+            tokens.replace(
+                    stored.getKey(), token, token.withAccess(token.access().without(namespace)), conditions);
         }
     }
 }

@@ -44,7 +44,8 @@ public final class ConfiguredToken {
                 + LIFETIME.toDays() + " days, replacing any earlier configured token");
         audit.recordAction(CREATOR, "", action);
         try {
-            tokens.importToken(fingerprint, new ApiToken(name, TokenOwner.GATEWAY, access, CREATOR, now, now.plus(LIFETIME)));
+            tokens.importToken(
+                    fingerprint, new ApiToken(name, TokenOwner.GATEWAY, access, CREATOR, now, now.plus(LIFETIME)));
             log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
         } catch (IOException e) {
             audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);

@@ -94,13 +94,17 @@ public record IssuedCredential(String name, String access, String createdBy, Str
     private static IssuedCredential of(JoinTokenRecord token) {
         String access = "enrolls " + token.options().describe() + " in "
                 + token.namespace().name();
-        return new IssuedCredential("Join token " + token.id(), access, token.createdBy(), EnrollmentLinks.revoke(token));
+        return new IssuedCredential(
+                "Join token " + token.id(), access, token.createdBy(), EnrollmentLinks.revoke(token));
     }
 
     private static IssuedCredential of(EnrolledIdentity identity) {
         String access =
                 identity.name().kind().label() + " of " + identity.namespace().name();
         return new IssuedCredential(
-                "Identity " + identity.name(), access, String.valueOf(identity.invitedBy()), EnrollmentLinks.revoke(identity));
+                "Identity " + identity.name(),
+                access,
+                String.valueOf(identity.invitedBy()),
+                EnrollmentLinks.revoke(identity));
     }
 }

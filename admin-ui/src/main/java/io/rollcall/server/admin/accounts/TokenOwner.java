@@ -34,7 +34,9 @@ public record TokenOwner(Type type, String name, String version, String displayN
 
     /** Returns the owner of a token for automation. A token whose only role is in one team belongs to that team. */
     static TokenOwner ofAutomation(RoleBindings access) {
-        if (access.canViewAll() || !access.namespaces().isEmpty() || access.teams().size() != 1) {
+        if (access.canViewAll()
+                || !access.namespaces().isEmpty()
+                || access.teams().size() != 1) {
             return GATEWAY;
         }
         String team = access.teams().values().iterator().next().name();

@@ -36,11 +36,13 @@ public final class TokenOwners {
     /** Returns the write conditions that hold while the owner's account, if there is one, stays as it is now. */
     List<Change> conditions(TokenOwner owner) {
         return owner.type() == TokenOwner.Type.ACCOUNT
-                ? List.of(accounts.hasVersion(owner.name(), account(owner).map(Account::version).orElse("")))
+                ? List.of(accounts.hasVersion(
+                        owner.name(), account(owner).map(Account::version).orElse("")))
                 : List.of();
     }
 
     private Optional<Account> account(TokenOwner owner) {
-        return accounts.find(owner.name()).filter(account -> TokenOwner.of(account).equals(owner));
+        return accounts.find(owner.name())
+                .filter(account -> TokenOwner.of(account).equals(owner));
     }
 }

@@ -58,6 +58,8 @@ public record TokensModel(
     }
 
     private List<ApiTokens.Listed> ownedBy(Predicate<TokenOwner> filter) {
-        return tokens.stream().filter(listed -> filter.test(listed.token().owner())).toList();
+        return tokens.stream()
+                .filter(listed -> filter.test(listed.token().owner()))
+                .toList();
     }
 }

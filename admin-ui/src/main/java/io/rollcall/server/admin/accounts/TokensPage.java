@@ -51,7 +51,8 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
     }
 
     private IssuedSecret createWithAnyRoles(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
-        return operations.create(ctx, name, AccessFields.from(ctx).toAccess(Viewer.of(ctx).facade()), lifetime);
+        return operations.create(
+                ctx, name, AccessFields.from(ctx).toAccess(Viewer.of(ctx).facade()), lifetime);
     }
 
     private IssuedSecret createForTeam(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
@@ -108,7 +109,8 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
                 issued,
                 submitted);
         if (roles.canManageAccounts()) {
-            pages.renderStatic(ctx, "API tokens", "tokens", new ApiEquivalent("/api/v1/api-tokens"), "tokens.jte", model);
+            pages.renderStatic(
+                    ctx, "API tokens", "tokens", new ApiEquivalent("/api/v1/api-tokens"), "tokens.jte", model);
         } else {
             pages.renderStatic(ctx, "API tokens", "tokens", "tokens.jte", model);
         }

@@ -25,7 +25,8 @@ public record ActionPage(Pages pages, AuditedActions actions) {
 
     private void show(Context ctx, ActionForm form, String reason, String refusal) {
         String namespace = ctx.pathParamMap().get("name");
-        boolean concernsNamespace = !ctx.path().startsWith("/gateways/") && !ctx.path().startsWith("/teams/");
+        boolean concernsNamespace =
+                !ctx.path().startsWith("/gateways/") && !ctx.path().startsWith("/teams/");
         String section = concernsNamespace ? "security" : ctx.path().split("/", -1)[1];
         String active = namespace == null ? section : "ns:" + namespace;
         String csrf = PageUser.of(ctx).orElseThrow().csrf();

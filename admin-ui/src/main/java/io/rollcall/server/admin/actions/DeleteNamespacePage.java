@@ -37,7 +37,8 @@ public record DeleteNamespacePage(ActionPage page) {
         Optional<String> warning = viewer.facade().enrollment().deletionWarning(name);
         return new ActionForm(
                         "Delete the namespace " + name + "?",
-                        Stream.concat(warning.stream(), Consequences.OF_DELETING_A_NAMESPACE.stream()).toList(),
+                        Stream.concat(warning.stream(), Consequences.OF_DELETING_A_NAMESPACE.stream())
+                                .toList(),
                         "Delete namespace",
                         "/namespaces")
                 .withFields(new ActionForm.Field("confirm", "Namespace name", "", "Type " + name + " to confirm."))

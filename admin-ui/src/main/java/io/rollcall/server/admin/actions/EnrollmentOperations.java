@@ -34,14 +34,19 @@ public final class EnrollmentOperations {
     private EnrollmentOperations() {}
 
     public static Operation<Done> createNamespace(
-            Viewer viewer, String name, IssuanceRules settings, NamespaceSettings requested, @Nullable Duration idleTime) {
+            Viewer viewer,
+            String name,
+            IssuanceRules settings,
+            NamespaceSettings requested,
+            @Nullable Duration idleTime) {
         String lifetime = idleTime == null ? "" : ", deleted when idle for " + Durations.format(idleTime);
         NamespaceSettings own = viewer.facade().enrollment().withInitialTimeouts(requested);
         return Operation.withoutResult(
-                new UserAction("create-namespace", name + ": " + describe(settings, own.values()) + lifetime),
-                Role.ADMINISTRATOR,
-                NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings, own, idleTime))
+                        new UserAction("create-namespace", name + ": " + describe(settings, own.values()) + lifetime),
+                        Role.ADMINISTRATOR,
+                        NamespaceName.GATEWAY,
+                        (gateway, actor, reason) ->
+                                gateway.enrollment().createNamespace(actor, name, settings, own, idleTime))
                 .with(viewer.facade().enrollment().delegation(name, Delegation.fields(own, settings, idleTime)));
     }
 
@@ -57,11 +62,14 @@ public final class EnrollmentOperations {
                         key -> previous.settings().values().getOrDefault(key, NamespaceSettings.DEFAULT)));
         String details = previous.name() + ": " + describe(issuing, changes.values()) + " (was " + before + ")";
         return Operation.withoutResult(
-                new UserAction("configure-namespace", previous.name(), details),
-                Role.ADMINISTRATOR,
-                EnrollmentFacade.scope(previous, changes, issuing),
-                (gateway, actor, reason) -> gateway.enrollment().configureNamespace(actor, previous, changes, issuing))
-                .with(viewer.facade().enrollment().delegation(previous.name(), Delegation.fields(previous, changes, issuing)));
+                        new UserAction("configure-namespace", previous.name(), details),
+                        Role.ADMINISTRATOR,
+                        EnrollmentFacade.scope(previous, changes, issuing),
+                        (gateway, actor, reason) ->
+                                gateway.enrollment().configureNamespace(actor, previous, changes, issuing))
+                .with(viewer.facade()
+                        .enrollment()
+                        .delegation(previous.name(), Delegation.fields(previous, changes, issuing)));
     }
 
     /** See {@link EnrollmentFacade#rotateCa}. */

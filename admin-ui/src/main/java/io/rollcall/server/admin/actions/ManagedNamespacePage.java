@@ -121,8 +121,8 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
         List<String> teams = Viewer.isGlobalAdministrator(ctx)
                 ? List.of()
                 : Viewer.of(ctx).access().teamsWith(Role.ADMINISTRATOR);
-        SettingsModel model =
-                new SettingsModel(name, teams, fields, version, csrf, obstacle(Viewer.of(ctx), name, version.isEmpty()), refusal);
+        SettingsModel model = new SettingsModel(
+                name, teams, fields, version, csrf, obstacle(Viewer.of(ctx), name, version.isEmpty()), refusal);
         pages.renderStatic(
                 ctx,
                 model.isNew() ? "Create a namespace" : "Configure " + name,
@@ -132,7 +132,9 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
     }
 
     private static String obstacle(Viewer viewer, String name, boolean isNew) {
-        if (isNew ? !viewer.access().canCreateNamespaces() : !viewer.facade().enrollment().mayManage(name)) {
+        if (isNew
+                ? !viewer.access().canCreateNamespaces()
+                : !viewer.facade().enrollment().mayManage(name)) {
             return "Only an administrator of all namespaces can create and configure namespaces."
                     + " A team's administrators can do so for their team.";
         }

@@ -128,7 +128,12 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         AdminFacade facade = viewer.facade();
         Optional<EnrollmentModel> enrollment = facade.enrollment()
                 .namespace(name)
-                .map(managed -> new EnrollmentModel(managed, facade.rows(detail), viewer.access(), facade.enrollment().mayManage(name), clock.instant()));
+                .map(managed -> new EnrollmentModel(
+                        managed,
+                        facade.rows(detail),
+                        viewer.access(),
+                        facade.enrollment().mayManage(name),
+                        clock.instant()));
         Cards cards = new Cards(detail.summary(), enrollment, viewer.access().allows(Role.OPERATOR, name));
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces/" + name, "rollcall namespace show " + name);
         return NamespaceTabs.view(

@@ -11,7 +11,13 @@ import java.util.List;
  * @param refusal the error message for a refused submission, or empty if the form is shown for the first time
  */
 public record SettingsModel(
-        String name, List<String> teams, SettingsFields fields, String version, String csrf, String obstacle, String refusal) {
+        String name,
+        List<String> teams,
+        SettingsFields fields,
+        String version,
+        String csrf,
+        String obstacle,
+        String refusal) {
 
     public String nameHint() {
         return "Lowercase letters, digits and hyphens, "

@@ -33,7 +33,8 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
      * @param kind {@code account}, {@code api_token} or {@code oidc_group}
      * @param namespace null for a role in the whole team
      */
-    public record RoleHolder(String kind, String name, String role, @Nullable String namespace) {}
+    public record RoleHolder(
+            String kind, String name, String role, @Nullable String namespace) {}
 
     /** Returns the team in the request's path. Responds with 404 if there is none that the user may see. */
     public static Team requested(Context ctx) {
@@ -41,7 +42,8 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
                 .facade()
                 .teams()
                 .find(ctx.pathParam("team"))
-                .orElseThrow(() -> new NotFoundResponse("Team not found. It does not exist, or you have no role in it."));
+                .orElseThrow(
+                        () -> new NotFoundResponse("Team not found. It does not exist, or you have no role in it."));
     }
 
     public Operation<Team> create(String name, int maxNamespaces, boolean adopt) {
@@ -114,9 +116,14 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     private Stream<RoleHolder> oidcGroups(Team team) {
         return oidcRoles.stream()
                 .filter(rule -> rule.team().equals(Optional.of(team.name()))
-                        || rule.namespace().filter(name -> isReserved(name.value(), team)).isPresent())
+                        || rule.namespace()
+                                .filter(name -> isReserved(name.value(), team))
+                                .isPresent())
                 .map(rule -> new RoleHolder(
-                        "oidc_group", rule.group(), rule.role(), rule.namespace().map(NamespaceName::value).orElse(null)));
+                        "oidc_group",
+                        rule.group(),
+                        rule.role(),
+                        rule.namespace().map(NamespaceName::value).orElse(null)));
     }
 
     private static boolean isReserved(String namespace, Team team) {

@@ -136,7 +136,10 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
 
     private static ActionForm deletionForm(Team team) {
         return new ActionForm(
-                        "Delete the team " + team.name() + "?", Consequences.OF_DELETING_A_TEAM, "Delete team", "/teams")
+                        "Delete the team " + team.name() + "?",
+                        Consequences.OF_DELETING_A_TEAM,
+                        "Delete team",
+                        "/teams")
                 .withVersion(team.id());
     }
 }

@@ -60,8 +60,7 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
 
     private void listAccounts(Context ctx) {
         ctx.json(Map.of(
-                "accounts",
-                accountOperations.list(ctx).stream().map(User::of).toList()));
+                "accounts", accountOperations.list(ctx).stream().map(User::of).toList()));
     }
 
     private void addAccount(Context ctx) {
@@ -89,8 +88,7 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
 
     private void listTokens(Context ctx) {
         ctx.json(Map.of(
-                "api_tokens",
-                tokenOperations.list(ctx).stream().map(Token::of).toList()));
+                "api_tokens", tokenOperations.list(ctx).stream().map(Token::of).toList()));
     }
 
     private void createToken(Context ctx) throws ChangeRefusedException {
@@ -178,7 +176,8 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
             SortedMap<String, String> namespaces = new TreeMap<>();
             access.namespaces().forEach((name, role) -> namespaces.put(name, role.label()));
             SortedMap<String, String> teams = new TreeMap<>();
-            access.teams().forEach((id, team) -> teams.put(team.name(), team.role().label()));
+            access.teams()
+                    .forEach((id, team) -> teams.put(team.name(), team.role().label()));
             return new Roles(globalRole == null ? null : globalRole.label(), teams, namespaces);
         }
     }

@@ -140,7 +140,8 @@ final class JsonBody {
 
     /** Like {@link #object}, but for a list. Returns an empty list if the field is absent. */
     List<JsonBody> objects(String field, String... fields) {
-        Predicate<JsonNode> isValid = list -> list.isArray() && list.valueStream().allMatch(JsonNode::isObject);
+        Predicate<JsonNode> isValid =
+                list -> list.isArray() && list.valueStream().allMatch(JsonNode::isObject);
         return value(field, isValid, "a list of objects").stream()
                 .flatMap(JsonNode::valueStream)
                 .map(nested -> new JsonBody(nested, prefix + field + ".", List.of(fields)))

@@ -68,7 +68,8 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
             ctx.status(HttpStatus.CREATED);
         }
         Viewer owner = Viewer.of(ctx).refreshed();
-        ctx.json(NamespaceJson.managed(owner.managedNamespace(name), owner.facade().enrollment(), clock.instant())
+        ctx.json(NamespaceJson.managed(
+                        owner.managedNamespace(name), owner.facade().enrollment(), clock.instant())
                 .put("changed", isNew));
     }
 
@@ -99,7 +100,8 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         Stream<String> own = Setting.ofNamespaces().stream().map(Setting::field);
         return JsonBody.of(
                 ctx,
-                Streams.concat(Stream.of(otherField, IDLE_TIME), ISSUING.stream(), own).toArray(String[]::new));
+                Streams.concat(Stream.of(otherField, IDLE_TIME), ISSUING.stream(), own)
+                        .toArray(String[]::new));
     }
 
     private static NamespaceSettings own(JsonBody body) {

@@ -17,7 +17,8 @@ import java.util.List;
  * @param mayConfigure whether the user may change the credential settings, and delete the namespace
  * @param now the time of rendering
  */
-public record EnrollmentModel(ManagedNamespace namespace, List<NodeRow> nodes, RoleBindings access, boolean mayConfigure, Instant now) {
+public record EnrollmentModel(
+        ManagedNamespace namespace, List<NodeRow> nodes, RoleBindings access, boolean mayConfigure, Instant now) {
 
     public String name() {
         return namespace.name();

@@ -57,8 +57,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
     public ChangeBroadcaster(Freshness freshness, Tenants tenants, LiveTimings timings) {
         this.tenants = tenants;
         this.freshness = freshness;
-        this.openStreams = new FairPool(
-                "open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_TENANT, timings.maxStreams());
+        this.openStreams =
+                new FairPool("open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_TENANT, timings.maxStreams());
         this.timings = timings;
         this.lastAgeRefresh = ticker.read();
         this.lastPing = lastAgeRefresh;

@@ -38,7 +38,10 @@ public record NamespacesPage(Pages pages) {
                 api,
                 // The filter form is separate from the list and the form's HTML never changes, so a refresh
                 // does not replace the form or discard what the user has typed.
-                new Part("namespaces-filter", "namespaces/filter.jte", new NamespacesHeading(query, viewer.access().canCreateNamespaces())),
+                new Part(
+                        "namespaces-filter",
+                        "namespaces/filter.jte",
+                        new NamespacesHeading(query, viewer.access().canCreateNamespaces())),
                 new Part("namespaces-list", "namespaces/list.jte", model),
                 new Part("namespaces-unserved", "namespaces/unserved.jte", unserved));
     }

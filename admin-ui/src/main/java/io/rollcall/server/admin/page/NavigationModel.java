@@ -37,10 +37,13 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
         }
     }
 
-    static NavigationModel of(boolean isClustered, RoleBindings access, String active, List<NamespaceSummary> namespaces) {
+    static NavigationModel of(
+            boolean isClustered, RoleBindings access, String active, List<NamespaceSummary> namespaces) {
         List<Entry> entries = ALL.stream()
                 .filter(entry -> isClustered || !entry.key().equals("gateways"))
-                .filter(entry -> access.canViewAll() || !access.teams().isEmpty() || !entry.key().equals("teams"))
+                .filter(entry -> access.canViewAll()
+                        || !access.teams().isEmpty()
+                        || !entry.key().equals("teams"))
                 .filter(entry -> access.canManageAccounts() || !entry.key().equals("users"))
                 .toList();
         long nodes = namespaces.stream().mapToLong(NamespaceSummary::nodes).sum();

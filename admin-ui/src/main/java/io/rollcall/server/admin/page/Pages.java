@@ -88,7 +88,8 @@ public final class Pages {
      * Same as {@link #renderStatic(Context, String, String, String, Object)}, but also shows the "API" menu, which offers a
      * JSON link or shell command as an alternative to the page.
      */
-    public void renderStatic(Context ctx, String title, String active, ApiEquivalent api, String template, Object model) {
+    public void renderStatic(
+            Context ctx, String title, String active, ApiEquivalent api, String template, Object model) {
         Map<String, Object> parameters = staticPage(ctx, title, active, template, model);
         parameters.put("api", api(Viewer.of(ctx).facade(), api).content());
         ctx.html(render("layout.jte", parameters));
@@ -140,7 +141,8 @@ public final class Pages {
     }
 
     private RenderedPart navigation(AdminFacade facade, String active) {
-        return render(new Part("nav", "part/nav.jte", NavigationModel.of(isClustered, facade.access(), active, facade.namespaces())));
+        return render(new Part(
+                "nav", "part/nav.jte", NavigationModel.of(isClustered, facade.access(), active, facade.namespaces())));
     }
 
     /** A gateway that is behind shows only an error page, which needs no banner. */

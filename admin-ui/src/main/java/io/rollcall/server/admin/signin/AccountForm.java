@@ -8,5 +8,4 @@ package io.rollcall.server.admin.signin;
  * @param hasPassword whether the user signs in with a console password instead of through the OIDC provider
  * @param refusal the reason why the password change was refused, or empty if there is no error
  */
-public record AccountForm(
-        String user, String csrf, String access, boolean hasPassword, String refusal) {}
+public record AccountForm(String user, String csrf, String access, boolean hasPassword, String refusal) {}

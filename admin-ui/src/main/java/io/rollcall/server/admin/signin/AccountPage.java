@@ -89,7 +89,10 @@ public record AccountPage(
                 new AccountForm(
                         session.user(),
                         session.csrf(),
-                        Viewer.of(ctx).facade().withoutDeletedTeams(session.access()).describe(),
+                        Viewer.of(ctx)
+                                .facade()
+                                .withoutDeletedTeams(session.access())
+                                .describe(),
                         session.hasPassword(),
                         refusal));
     }

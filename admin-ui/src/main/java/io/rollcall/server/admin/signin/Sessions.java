@@ -70,7 +70,8 @@ public final class Sessions implements SignIns {
      *     created with a different hash are invalid
      * @throws IOException if the store is unreadable or corrupt
      */
-    public Sessions(RecordStore store, Accounts accounts, String oidcVersion, Tenants tenants, SecureRandom random, Clock clock)
+    public Sessions(
+            RecordStore store, Accounts accounts, String oidcVersion, Tenants tenants, SecureRandom random, Clock clock)
             throws IOException {
         this.sessions = new StoredRecords<>(store, RecordStore.Kind.SESSION, StoredSession.class);
         this.accounts = accounts;
@@ -203,7 +204,8 @@ public final class Sessions implements SignIns {
             Account account = accounts.find(session.user()).orElseThrow(Sessions::ended);
             return new SignIn(TokenOwner.of(account), RoleBindings.NONE, Optional.empty(), exists);
         }
-        TokenOwner owner = new TokenOwner(TokenOwner.Type.OIDC_USER, session.user(), oidcVersion, session.displayName());
+        TokenOwner owner =
+                new TokenOwner(TokenOwner.Type.OIDC_USER, session.user(), oidcVersion, session.displayName());
         return new SignIn(owner, session.access(), Optional.of(stored.began().plus(MAX_LIFETIME)), exists);
     }
 

@@ -77,7 +77,8 @@ public record Delegation(@Nullable Team team, String hint) {
             NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         List<String> fields = new ArrayList<>(changes.values().keySet());
         if (issuing != null) {
-            fields.addAll(issuing.changesSince(Objects.requireNonNull(previous.issued()).settings()));
+            fields.addAll(issuing.changesSince(
+                    Objects.requireNonNull(previous.issued()).settings()));
         }
         return fields;
     }

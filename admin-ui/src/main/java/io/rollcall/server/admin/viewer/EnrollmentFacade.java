@@ -129,7 +129,9 @@ public final class EnrollmentFacade {
 
     /** Returns the team that a namespace's record names. */
     public Optional<Team> teamOf(String namespace) {
-        return record(namespace).map(NamespaceRecord::team).flatMap(enrollment.state().teams()::findById);
+        return record(namespace)
+                .map(NamespaceRecord::team)
+                .flatMap(enrollment.state().teams()::findById);
     }
 
     /** Decides whether a role in a team lets the user create or delete the namespace, and set these fields. */
@@ -176,7 +178,9 @@ public final class EnrollmentFacade {
             Actor actor, NamespaceDefinition definition, boolean trustOnly, NamespaceEditor.Step last)
             throws IOException, ChangeRefusedException {
         Administrator by = authorize(
-                actor, NamespaceName.GATEWAY, () -> delegation(definition.name().value(), Delegation.fields(definition)));
+                actor,
+                NamespaceName.GATEWAY,
+                () -> delegation(definition.name().value(), Delegation.fields(definition)));
         try {
             NamespaceEditor editor = enrollment.editor();
             if (definition instanceof NamespaceDefinition.External external) {
@@ -258,8 +262,8 @@ public final class EnrollmentFacade {
     public void createNamespace(
             Actor actor, String name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime)
             throws IOException, ChangeRefusedException {
-        Administrator by =
-                authorize(actor, NamespaceName.GATEWAY, () -> delegation(name, Delegation.fields(own, settings, idleTime)));
+        Administrator by = authorize(
+                actor, NamespaceName.GATEWAY, () -> delegation(name, Delegation.fields(own, settings, idleTime)));
         try {
             requireUsableRule(IssuanceRules.DEFAULT, settings);
             NamespaceSettings initial = NamespaceSettings.NONE.merge(own, defaults());

@@ -126,7 +126,8 @@ public record RoleBindings(
     public RoleBindings minus(RoleBindings other) {
         return new RoleBindings(
                 everywhere == null || includes(other.everywhere, everywhere) ? null : everywhere,
-                Maps.filterEntries(teams, team -> !other.allowsInTeam(team.getValue().role(), team.getKey())),
+                Maps.filterEntries(
+                        teams, team -> !other.allowsInTeam(team.getValue().role(), team.getKey())),
                 Maps.filterEntries(namespaces, namespace -> !other.allows(namespace.getValue(), namespace.getKey())));
     }
 
@@ -172,7 +173,8 @@ public record RoleBindings(
 
     /** Returns whether the user administers all namespaces or a team. */
     public boolean canCreateNamespaces() {
-        return everywhere == Role.ADMINISTRATOR || !teamsWith(Role.ADMINISTRATOR).isEmpty();
+        return everywhere == Role.ADMINISTRATOR
+                || !teamsWith(Role.ADMINISTRATOR).isEmpty();
     }
 
     /** Refuses an action unless {@link #allows} permits it. */

@@ -42,7 +42,8 @@ class SessionsTest {
         tenants.put("ml-db", "ml");
         List<String> kept = new ArrayList<>();
         for (int user = 0; user < 100; user++) {
-            kept.add(begin(sessions, "kept" + user, RoleBindings.in(List.of(user < 3 ? "ml-db" : "beta"), Role.VIEWER)));
+            kept.add(
+                    begin(sessions, "kept" + user, RoleBindings.in(List.of(user < 3 ? "ml-db" : "beta"), Role.VIEWER)));
         }
         for (int user = 0; user < 905; user++) {
             tenants.put("ml-" + user % 20, "ml");

@@ -29,8 +29,15 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway")
 class FacadeRolesTest {
     private static final Set<String> GATEWAY_WIDE = Set.of(
-            "dismissGateway", "applyNamespace", "createNamespace", "configureNamespace", "deleteNamespace", "rotateCa",
-            "create", "setMaxNamespaces", "delete");
+            "dismissGateway",
+            "applyNamespace",
+            "createNamespace",
+            "configureNamespace",
+            "deleteNamespace",
+            "rotateCa",
+            "create",
+            "setMaxNamespaces",
+            "delete");
     private static final MemberCertificate CERTIFICATE = new MemberCertificate("alpha/node/7", "1f");
     private static final EnrolledIdentity IDENTITY = new EnrolledIdentity(
             new ManagedNamespace.Ref("alpha", "1"),

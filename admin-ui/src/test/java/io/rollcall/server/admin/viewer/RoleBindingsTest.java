@@ -21,10 +21,14 @@ class RoleBindingsTest {
 
     @Test
     void i4_onlyAdministratorsOfAllNamespaces_useReservedCapacity() {
-        assertThat(RoleBindings.everywhere(Role.ADMINISTRATOR).caller("ann", new Tenants())).isEqualTo(Requester.administrator("ann"));
+        assertThat(RoleBindings.everywhere(Role.ADMINISTRATOR).caller("ann", new Tenants()))
+                .isEqualTo(Requester.administrator("ann"));
         assertThat(RoleBindings.everywhere(Role.VIEWER).caller("ann", new Tenants()))
                 .isEqualTo(Requester.in("(all namespaces)", "ann"));
         assertThat(RoleBindings.in(List.of("alpha", "beta"), Role.ADMINISTRATOR).caller("ann", new Tenants()))
-                .isEqualTo(new Requester("ann", Set.of(new Payer(Tenant.single("alpha"), "alpha"), new Payer(Tenant.single("beta"), "beta")), false));
+                .isEqualTo(new Requester(
+                        "ann",
+                        Set.of(new Payer(Tenant.single("alpha"), "alpha"), new Payer(Tenant.single("beta"), "beta")),
+                        false));
     }
 }

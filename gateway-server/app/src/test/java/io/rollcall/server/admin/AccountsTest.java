@@ -127,11 +127,7 @@ class AccountsTest extends GatewayConsoleTest {
         for (Browser browser : List.of(
                 fixture.signedIn("anna", "administrator", "alpha", "beta"), fixture.signedIn("bob", "operator"))) {
             for (String path : List.of(
-                    "/accounts",
-                    "/accounts/admin",
-                    "/accounts/nobody",
-                    "/api/v1/accounts",
-                    "/api/v1/api-tokens")) {
+                    "/accounts", "/accounts/admin", "/accounts/nobody", "/api/v1/accounts", "/api/v1/api-tokens")) {
                 HttpResponse<String> response = browser.get(path);
                 assertThat(response.statusCode()).isEqualTo(403);
                 assertThat(response.body()).doesNotContain("data-user", "There is no account");

@@ -219,7 +219,9 @@ class OidcSignInTest {
         token = personalToken(user);
         fixture.submit("/api-tokens/laptop/revoke", Map.of("owner", "oidc/4711"));
         assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
-        assertThat(user.get("/api-tokens").statusCode()).as("the session could replace the token").isEqualTo(303);
+        assertThat(user.get("/api-tokens").statusCode())
+                .as("the session could replace the token")
+                .isEqualTo(303);
 
         token = personalToken(developer());
         fixture.close();

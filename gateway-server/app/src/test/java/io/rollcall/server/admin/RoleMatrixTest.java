@@ -242,7 +242,9 @@ class RoleMatrixTest {
         boolean isExpected = caller.permissions().isEmpty()
                 ? response.demandsSignIn()
                 : !response.demandsSignIn()
-                        && (isPermitted ? response.status() < 400 : Set.of(403, 404).contains(response.status()));
+                        && (isPermitted
+                                ? response.status() < 400
+                                : Set.of(403, 404).contains(response.status()));
         if (!isExpected) {
             violations.add(request + response.status() + " " + excerpt(response.text(), "role=\"alert\""));
         }
@@ -346,7 +348,8 @@ class RoleMatrixTest {
         enrollment.enroll(token, "node/1", Duration.ZERO);
         enrollment.enroll(token, "node/2", Duration.ZERO);
         fixture.join(name, TestNode.leader(1));
-        setup.call("POST", "/certificates/block", "{'member': '" + name + "/node/9', 'serial': '1f', 'reason': 'lost'}");
+        setup.call(
+                "POST", "/certificates/block", "{'member': '" + name + "/node/9', 'serial': '1f', 'reason': 'lost'}");
         return name;
     }
 

@@ -47,7 +47,8 @@ class TeamPagesTest {
     }
 
     private static String submit(int status, Browser user, String path, String form) {
-        Map<String, String> fields = new HashMap<>(Splitter.on('&').withKeyValueSeparator('=').split(form));
+        Map<String, String> fields =
+                new HashMap<>(Splitter.on('&').withKeyValueSeparator('=').split(form));
         fields.put("csrf", user.csrf());
         HttpResponse<String> response = user.post(path, fields);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
@@ -55,14 +56,23 @@ class TeamPagesTest {
     }
 
     private static Browser administratorOf(String name, String user) throws IOException {
-        Team team = StoredRecords.fromJson(RecordStore.Kind.TEAM, fixture.store.get(RecordStore.Kind.TEAM, name), Team.class);
+        Team team = StoredRecords.fromJson(
+                RecordStore.Kind.TEAM, fixture.store.get(RecordStore.Kind.TEAM, name), Team.class);
         return fixture.signedIn(user, RoleBindings.inTeam(team, Role.ADMINISTRATOR));
     }
 
     @ParameterizedTest
-    @CsvSource({"a-b,1,no hyphen", "Ab,1,no hyphen", "'',1,no hyphen", "ab,-1,0 to 1000", "ab,1001,0 to 1000", "ab,x,0 to 1000"})
+    @CsvSource({
+        "a-b,1,no hyphen",
+        "Ab,1,no hyphen",
+        "'',1,no hyphen",
+        "ab,-1,0 to 1000",
+        "ab,1001,0 to 1000",
+        "ab,x,0 to 1000"
+    })
     void anInvalidTeam_isRefusedWithItsCause(String name, String maximum, String cause) {
-        assertThat(submit(422, admin, "/teams", "name=" + name + "&max_namespaces=" + maximum)).contains(cause);
+        assertThat(submit(422, admin, "/teams", "name=" + name + "&max_namespaces=" + maximum))
+                .contains(cause);
     }
 
     @ParameterizedTest
@@ -70,7 +80,8 @@ class TeamPagesTest {
     void i5_aTeam_staysWhileOidcRolesNamesItOrItsNamespaces(String team, int status, String message) {
         submit(303, admin, "/teams", "max_namespaces=1&name=" + team);
 
-        assertThat(submit(status, admin, "/teams/" + team + "/delete", "reason=ended")).contains(message);
+        assertThat(submit(status, admin, "/teams/" + team + "/delete", "reason=ended"))
+                .contains(message);
         assertThat(admin.get("/teams/" + team).statusCode()).isEqualTo(status == 303 ? 404 : 200);
     }
 
@@ -78,7 +89,8 @@ class TeamPagesTest {
     void aTeamsAdministrator_createsConfiguresAndDeletes_butKeepsTheKubernetesRule() throws IOException {
         submit(303, admin, "/teams", "name=ml&max_namespaces=0");
         Browser anna = administratorOf("ml", "anna");
-        assertThat(submit(409, anna, "/create-namespace", "name=ml-db&lifetime=1h")).contains("maximum");
+        assertThat(submit(409, anna, "/create-namespace", "name=ml-db&lifetime=1h"))
+                .contains("maximum");
         submit(403, anna, "/teams/ml", "max_namespaces=1");
         submit(303, admin, "/teams/ml", "max_namespaces=1");
         assertThat(submit(403, anna, "/create-namespace", "name=ml-db&lifetime=1h&quota_nodes=9"))
@@ -89,8 +101,13 @@ class TeamPagesTest {
         KubernetesRule rule = new KubernetesRule("db", "db", "db", NodeIdRange.parse("1-5"), "", "", "");
         enrollment.configure("ml-db", new IssuanceRules(Duration.ofHours(1), false, rule));
         submit(303, anna, "/namespaces/ml-db/configure", "lifetime=2h");
-        submit(403, anna, "/namespaces/ml-db/configure", "lifetime=3h&pod_namespace=x&service_account=x&stateful_set=x&node_ids=1-5");
-        assertThat(enrollment.namespace("ml-db").settings()).isEqualTo(new IssuanceRules(Duration.ofHours(2), false, rule));
+        submit(
+                403,
+                anna,
+                "/namespaces/ml-db/configure",
+                "lifetime=3h&pod_namespace=x&service_account=x&stateful_set=x&node_ids=1-5");
+        assertThat(enrollment.namespace("ml-db").settings())
+                .isEqualTo(new IssuanceRules(Duration.ofHours(2), false, rule));
 
         Browser guest = fixture.signedIn("guest", "administrator", "ml-db", "alpha");
         submit(403, guest, "/namespaces/ml-db/delete", "confirm=ml-db&reason=ended");
@@ -113,7 +130,8 @@ class TeamPagesTest {
         }
         submit(303, admin, "/teams/busy", "max_namespaces=1");
 
-        assertThat(submit(429, users.get(0), "/create-namespace", "name=busy-a&lifetime=1h")).contains("your team has");
+        assertThat(submit(429, users.get(0), "/create-namespace", "name=busy-a&lifetime=1h"))
+                .contains("your team has");
         submit(303, administratorOf("calm", "cleo"), "/create-namespace", "name=calm-a&lifetime=1h");
         fixture.advanceTime(Duration.ofMinutes(10));
         submit(303, users.get(0), "/create-namespace", "name=busy-a&lifetime=1h");

@@ -81,7 +81,13 @@ class TokenOwnersTest extends GatewayConsoleTest {
         String ofGateway = fixture.createToken("job", "administrator");
         for (String token : owned) {
             for (String form : List.of(PERSONAL, TEAM, "/api-tokens", "/accounts")) {
-                assertThat(program.post(form, Map.of("token", "x"), "Sec-Fetch-Site", "same-origin", "Authorization", "Bearer " + token)
+                assertThat(program.post(
+                                        form,
+                                        Map.of("token", "x"),
+                                        "Sec-Fetch-Site",
+                                        "same-origin",
+                                        "Authorization",
+                                        "Bearer " + token)
                                 .headers()
                                 .firstValue("Location"))
                         .contains("/signin");
@@ -94,16 +100,20 @@ class TokenOwnersTest extends GatewayConsoleTest {
             {"POST /accounts/anna/password", ""}
         }) {
             for (String token : owned) {
-                assertThat(call(token, request[0], request[1]).statusCode()).as(request[0]).isEqualTo(403);
+                assertThat(call(token, request[0], request[1]).statusCode())
+                        .as(request[0])
+                        .isEqualTo(403);
             }
             assertThat(call(owned.get(0), request[0], request[1]).body()).contains("A personal or team token cannot");
             assertThat(call(ofGateway, request[0], request[1]).statusCode()).isBetween(200, 201);
         }
 
         // Another gateway has removed the account, and this gateway has not received that change yet.
-        assertThat(call(owned.get(0), "POST /api-tokens/more/revoke", "").statusCode()).isEqualTo(204);
+        assertThat(call(owned.get(0), "POST /api-tokens/more/revoke", "").statusCode())
+                .isEqualTo(204);
         store.put(Kind.ACCOUNT, "admin", null);
-        assertThat(call(owned.get(0), "POST /api-tokens/job/revoke", "").statusCode()).isEqualTo(409);
+        assertThat(call(owned.get(0), "POST /api-tokens/job/revoke", "").statusCode())
+                .isEqualTo(409);
     }
 
     @Test
@@ -114,18 +124,24 @@ class TokenOwnersTest extends GatewayConsoleTest {
         String token = ofTeam(anna, "ml", "ci");
         String ofDb = ofTeam(bob, "db", "ci");
         personal(anna, "ci");
-        assertThat(post(anna, TEAM, "token", "ci", "teams", "ml", "role", "viewer").body()).contains("already exists");
-        assertThat(anna.get("/api-tokens").body()).contains("team/ml#ci", "anna#ci").doesNotContain("nav-users");
+        assertThat(post(anna, TEAM, "token", "ci", "teams", "ml", "role", "viewer")
+                        .body())
+                .contains("already exists");
+        assertThat(anna.get("/api-tokens").body())
+                .contains("team/ml#ci", "anna#ci")
+                .doesNotContain("nav-users");
         assertThat(admin.get("/api-tokens").body()).contains("team/ml#ci", "anna#ci", "nav-users");
 
         for (Browser other : List.of(bob, operator, fixture.signedIn("carl", "operator"))) {
             assertThat(other.get("/api-tokens").body()).contains("nav-tokens").doesNotContain("team/ml", "anna");
             for (String team : List.of("ml", "missing", "db ml", "")) {
-                assertThat(post(other, TEAM, "token", "ci", "teams", team, "role", "viewer").body())
+                assertThat(post(other, TEAM, "token", "ci", "teams", team, "role", "viewer")
+                                .body())
                         .contains("administrators can create its tokens");
             }
             for (String owner : List.of("team/ml", "anna", "nobody")) {
-                assertThat(post(other, "/api-tokens/ci/revoke", "owner", owner).statusCode()).isEqualTo(404);
+                assertThat(post(other, "/api-tokens/ci/revoke", "owner", owner).statusCode())
+                        .isEqualTo(404);
             }
         }
         String forged = GatewayFixture.secret(
@@ -161,10 +177,12 @@ class TokenOwnersTest extends GatewayConsoleTest {
 
         assertThat(admin.get("/accounts/anna").body()).contains(expected);
         String path = "/accounts/anna/access";
-        assertThat(post(admin, path, "role", "administrator", "teams", "ml", "namespaces", "alpha").statusCode())
+        assertThat(post(admin, path, "role", "administrator", "teams", "ml", "namespaces", "alpha")
+                        .statusCode())
                 .as("no role is lost")
                 .isEqualTo(303);
-        assertThat(post(admin, path, "role", "administrator", "namespaces", "alpha").body())
+        assertThat(post(admin, path, "role", "administrator", "namespaces", "alpha")
+                        .body())
                 .contains(expected)
                 .doesNotContain("unrelated", "API token later", "API token anna#laptop");
         assertThat(call(central, "DELETE /accounts/anna", "").body())
@@ -180,15 +198,20 @@ class TokenOwnersTest extends GatewayConsoleTest {
         List<String> personal = List.of(personal(anna, "a"), personal(anna, "b"));
         for (List<String> tokens : List.of(personal, List.of(ofTeam(anna, "ml", "a"), ofTeam(anna, "ml", "b")))) {
             for (int i = 0; i <= 100; i++) {
-                assertThat(call(tokens.get(i % 2), "POST /namespaces/ml-a/reset", "{'epoch': 9, 'reason': 'x'}").statusCode())
+                assertThat(call(tokens.get(i % 2), "POST /namespaces/ml-a/reset", "{'epoch': 9, 'reason': 'x'}")
+                                .statusCode())
                         .isEqualTo(i < 100 ? 409 : 429);
             }
         }
-        assertThat(post(anna, "/namespaces/ml-a/reset", "reason", "x", "confirmed", "yes").statusCode()).isEqualTo(429);
+        assertThat(post(anna, "/namespaces/ml-a/reset", "reason", "x", "confirmed", "yes")
+                        .statusCode())
+                .isEqualTo(429);
         for (int i = 0; i < 40; i++) {
             call(personal.get(i % 2), "GET /accounts", "");
         }
-        assertThat(fixture.audit.entries()).filteredOn(entry -> entry.endsWith("FORBIDDEN")).hasSize(30);
+        assertThat(fixture.audit.entries())
+                .filteredOn(entry -> entry.endsWith("FORBIDDEN"))
+                .hasSize(30);
         assertThat(fixture.audit.records())
                 .filteredOn(record -> record.toString().contains("_accounts"))
                 .isNotEmpty()
@@ -200,7 +223,10 @@ class TokenOwnersTest extends GatewayConsoleTest {
     void i4_anOwnerHasTwentyTokens_alsoAtTwoGatewaysAndAcrossPasswords_andOldRecordsAreRemoved() throws Exception {
         Browser anna = fixture.signedIn("anna", "viewer", "alpha");
         try (GatewayFixture second = new GatewayFixture(
-                Files.createTempDirectory(directory, "second"), GatewayFixture.changesOnlyTimings(1), store, new TestClock())) {
+                Files.createTempDirectory(directory, "second"),
+                GatewayFixture.changesOnlyTimings(1),
+                store,
+                new TestClock())) {
             Browser elsewhere = second.newBrowser();
             elsewhere.signInAs("anna", "the password of anna");
             personal(anna, "t0");
@@ -267,11 +293,13 @@ class TokenOwnersTest extends GatewayConsoleTest {
     }
 
     private String ofTeam(Browser user, String team, String name) {
-        return assertWorks(GatewayFixture.secret(post(user, TEAM, "token", name, "teams", team, "role", "administrator")));
+        return assertWorks(
+                GatewayFixture.secret(post(user, TEAM, "token", name, "teams", team, "role", "administrator")));
     }
 
     private String joinToken(String token, String namespace) throws IOException {
-        String body = call(token, "POST /namespaces/" + namespace + "/join-tokens", "").body();
+        String body = call(token, "POST /namespaces/" + namespace + "/join-tokens", "")
+                .body();
         return new ObjectMapper().readTree(body).required("id").asText();
     }
 
@@ -282,13 +310,16 @@ class TokenOwnersTest extends GatewayConsoleTest {
 
     private void assertEnded(String token) {
         for (String path : List.of("/api/v1/namespaces", "/metrics")) {
-            assertThat(program.get(path, "Authorization", "Bearer " + token).statusCode()).as(path).isEqualTo(401);
+            assertThat(program.get(path, "Authorization", "Bearer " + token).statusCode())
+                    .as(path)
+                    .isEqualTo(401);
         }
     }
 
     private HttpResponse<String> call(String token, String request, String body) {
         String[] parts = request.split(" ", 2);
-        return program.sendJson(parts[0], "/api/v1" + parts[1], body.replace('\'', '"'), "Authorization", "Bearer " + token);
+        return program.sendJson(
+                parts[0], "/api/v1" + parts[1], body.replace('\'', '"'), "Authorization", "Bearer " + token);
     }
 
     private static HttpResponse<String> post(Browser browser, String path, String... namesAndValues) {

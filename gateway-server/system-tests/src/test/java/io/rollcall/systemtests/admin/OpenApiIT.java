@@ -33,7 +33,8 @@ class OpenApiIT {
     private static final String API = " /api/v1";
 
     /** The forms that concern the user's own session, which an API token does not have. */
-    private static final Set<String> SESSION_FORMS = Set.of("/signin", "/signout", "/password", "/account", "/api-tokens/personal");
+    private static final Set<String> SESSION_FORMS =
+            Set.of("/signin", "/signout", "/password", "/account", "/api-tokens/personal");
 
     /** The API routes of the forms whose route is not a POST to the form's own path. */
     private static final Map<String, String> FORM_ROUTES = Map.ofEntries(
@@ -148,7 +149,10 @@ class OpenApiIT {
         routes.removeAll(OpenApi.enrollmentRoutes()); // AdminApiIT checks these.
         for (String route : routes) {
             if (route.startsWith("GET ")) {
-                api.ok(route.replace("{name}", "alpha").replace("{team}", "ml").replace("{id}", "1").replace("{event}", event));
+                api.ok(route.replace("{name}", "alpha")
+                        .replace("{team}", "ml")
+                        .replace("{id}", "1")
+                        .replace("{event}", event));
             }
         }
 

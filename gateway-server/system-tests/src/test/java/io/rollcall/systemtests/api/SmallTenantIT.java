@@ -249,7 +249,8 @@ class SmallTenantIT {
         assertThat(ofSameTeam).isEqualTo(3);
         if (hasTeams) {
             assertThat(ofOtherTeam).isEqualTo(20);
-            assertThat(AdminCli.at(gateway).run("namespace create ml-more").err()).contains("its part of the reserve");
+            assertThat(AdminCli.at(gateway).run("namespace create ml-more").err())
+                    .contains("its part of the reserve");
             AdminCli.at(gateway).ok("team create docs");
             AdminCli.at(gateway).ok("namespace create docs-site");
         } else {
@@ -260,8 +261,8 @@ class SmallTenantIT {
     private static List<Reply> enroll(RunningGateway gateway, String namespace, int nodes) throws Exception {
         AdminCli admin = AdminCli.at(gateway);
         admin.ok("namespace create " + namespace + " --set node-timeout=1h");
-        JoinToken token = JoinToken.parse(
-                admin.ok("join-token create " + namespace + " --uses " + nodes + " --node-ids 0-99")
+        JoinToken token =
+                JoinToken.parse(admin.ok("join-token create " + namespace + " --uses " + nodes + " --node-ids 0-99")
                         .out());
         List<Reply> machines = new ArrayList<>();
         while (machines.size() < nodes) {

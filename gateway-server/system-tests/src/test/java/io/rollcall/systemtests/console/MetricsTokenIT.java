@@ -59,13 +59,17 @@ class MetricsTokenIT extends GatewayConsoleTest {
 
     @Test
     void i1_anApiToken_getsOnlyTheSeriesOfItsNamespaces() throws Exception {
-        String all = scrape("Bearer " + fixture.createToken("prometheus", "viewer")).body();
-        String own = scrape("Bearer " + fixture.createToken("tenant", "viewer", "alpha")).body();
+        String all =
+                scrape("Bearer " + fixture.createToken("prometheus", "viewer")).body();
+        String own = scrape("Bearer " + fixture.createToken("tenant", "viewer", "alpha"))
+                .body();
 
         assertThat(all).contains("namespace=\"beta\"", "namespace=\"gateway\"", "jvm_");
         assertThat(series(own))
                 .isNotEmpty()
-                .containsExactlyElementsOf(series(all).filter(name -> name.contains("namespace=\"alpha\"")).toList());
+                .containsExactlyElementsOf(series(all)
+                        .filter(name -> name.contains("namespace=\"alpha\""))
+                        .toList());
     }
 
     private static Stream<String> series(String metrics) {

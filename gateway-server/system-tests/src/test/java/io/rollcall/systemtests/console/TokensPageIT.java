@@ -68,7 +68,8 @@ class TokensPageIT extends ChromiumIT {
 
     private AdminCli download(String button, String name) {
         click(button);
-        Download download = page.waitForDownload(() -> page.getByText("Download admin.json").click());
+        Download download =
+                page.waitForDownload(() -> page.getByText("Download admin.json").click());
         assertThat(download.suggestedFilename()).isEqualTo("admin.json");
         Path file = directory.resolve(name);
         download.saveAs(file);
@@ -84,6 +85,7 @@ class TokensPageIT extends ChromiumIT {
     }
 
     private void click(String button) {
-        page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(button)).click();
+        page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(button))
+                .click();
     }
 }

@@ -63,7 +63,9 @@ class TeamMonitoringIT {
         assertThat(admin.ok(creation).out()).contains("unchanged");
         assertThat(admin.ok("api-token list").out()).contains("team/web=viewer");
         String configuration = Prometheus.writeDocumentedFiles(gateway, dir);
-        Files.writeString(dir.resolve("rollcall/metrics-token"), JSON.readTree(file.toFile()).get("token").asText());
+        Files.writeString(
+                dir.resolve("rollcall/metrics-token"),
+                JSON.readTree(file.toFile()).get("token").asText());
 
         try (Prometheus prometheus = new Prometheus(dir, configuration)) {
             awaitSeries(prometheus, "up == 1");
@@ -84,7 +86,8 @@ class TeamMonitoringIT {
         await().alias(query)
                 .pollInterval(Duration.ofMillis(250))
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(() -> assertThat(prometheus.query(query, Instant.now())).isNotEmpty());
+                .untilAsserted(
+                        () -> assertThat(prometheus.query(query, Instant.now())).isNotEmpty());
     }
 
     @Test
@@ -130,7 +133,8 @@ class TeamMonitoringIT {
         HttpServer hooks = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         hooks.createContext("/", exchange -> {
             for (JsonNode labels : JSON.readTree(exchange.getRequestBody()).findValues("labels")) {
-                received.add(exchange.getRequestURI() + " " + labels.path("alertname").asText() + " "
+                received.add(exchange.getRequestURI() + " "
+                        + labels.path("alertname").asText() + " "
                         + labels.path("namespace").asText());
             }
             exchange.sendResponseHeaders(204, -1);
@@ -143,7 +147,9 @@ class TeamMonitoringIT {
     private ChildProcess startAlertmanager(String address, HttpServer hooks) throws IOException {
         String documented = Files.readString(Checkout.path("docs/guides/monitoring.md"))
                 .replaceFirst("(?s).*```yaml\nroute:(.*?)```.*", "route:\n  group_wait: 1s$1")
-                .replace("https://hooks.example.org", "http://127.0.0.1:" + hooks.getAddress().getPort());
+                .replace(
+                        "https://hooks.example.org",
+                        "http://127.0.0.1:" + hooks.getAddress().getPort());
         return ChildProcess.command(
                 List.of(
                         Tool.ALERTMANAGER.path(),

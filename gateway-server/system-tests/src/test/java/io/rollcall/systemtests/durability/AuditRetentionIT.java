@@ -216,8 +216,10 @@ class AuditRetentionIT {
             }
         }
 
-        try (InProcessGateway gateway = builder.options("--audit-max-size=512KiB").start()) {
-            await().until(() -> !new AuditLines(gateway.dataDir()).of("records-deleted").isEmpty());
+        try (InProcessGateway gateway =
+                builder.options("--audit-max-size=512KiB").start()) {
+            await().until(() ->
+                    !new AuditLines(gateway.dataDir()).of("records-deleted").isEmpty());
 
             assertThat(gateway.log())
                     .anyMatch(line -> line.contains("records of alpha exceed"))

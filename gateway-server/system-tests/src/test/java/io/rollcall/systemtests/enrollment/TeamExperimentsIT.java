@@ -178,9 +178,11 @@ class TeamExperimentsIT {
         for (int number = 1; number <= count; number++) {
             String name = prefix + number;
             api.ok("POST /namespaces", "{'name': '" + name + "', 'delete_when_idle': 10}");
-            JoinToken token = JoinToken.parse(
-                    api.ok("POST /namespaces/" + name + "/join-tokens", "{}").get("token").asText());
-            try (MemberChannel node = new EnrollmentClient(name).enroll(gateway, token).connect(gateway)) {
+            JoinToken token = JoinToken.parse(api.ok("POST /namespaces/" + name + "/join-tokens", "{}")
+                    .get("token")
+                    .asText());
+            try (MemberChannel node =
+                    new EnrollmentClient(name).enroll(gateway, token).connect(gateway)) {
                 NodeCalls.register(node, 1, 1);
                 NodeCalls.heartbeat(node, 1, 1);
                 assertThat(NodeCalls.listed(node)).containsExactly(1);
@@ -203,7 +205,10 @@ class TeamExperimentsIT {
     }
 
     private long series() throws Exception {
-        return ConsoleHttp.scrape(gateway).lines().filter(line -> !line.startsWith("#")).count();
+        return ConsoleHttp.scrape(gateway)
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .count();
     }
 
     /** Returns the team's namespaces, including those that are being deleted. */

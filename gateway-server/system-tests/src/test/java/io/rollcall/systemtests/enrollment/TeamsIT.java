@@ -56,7 +56,8 @@ class TeamsIT {
     }
 
     private static String teamToken(ApiClient central, String team, String name, String role) throws Exception {
-        return central.ok("POST /api-tokens", "{'name': '%s', 'role': '%s', 'teams': ['%s']}".formatted(name, role, team))
+        return central.ok(
+                        "POST /api-tokens", "{'name': '%s', 'role': '%s', 'teams': ['%s']}".formatted(name, role, team))
                 .get("secret")
                 .asText();
     }
@@ -84,7 +85,8 @@ class TeamsIT {
             admin.ok(apply("ml-pki", trust));
             admin.assertFails("team create m-l", 2, "no hyphen");
             admin.assertFails("team create ml", 1, "ml-old, ml-pki", "--adopt");
-            assertThat(admin.ok("team create ml --adopt --max-namespaces 4").out()).contains("created, with 2 of 4");
+            assertThat(admin.ok("team create ml --adopt --max-namespaces 4").out())
+                    .contains("created, with 2 of 4");
             assertThat(admin.ok("team create ml --adopt").out()).contains("unchanged");
             admin.ok("team create shop");
             admin.ok(apply("ml-pki", trust + ", quotas: {nodes: 7}"));
@@ -145,7 +147,8 @@ class TeamsIT {
     @Tag("long")
     void i5_theRulesHold_underConcurrentRequestsAtTwoGateways() throws Exception {
         try (InProcessGateway first = gateway("a").onEtcd().start();
-                InProcessGateway second = gateway("b").onEtcd().certs(first.certs()).start()) {
+                InProcessGateway second =
+                        gateway("b").onEtcd().certs(first.certs()).start()) {
             ApiClient a = central(first);
             ApiClient b = central(second);
             for (int round = 0; round < 10; round++) {
@@ -163,7 +166,8 @@ class TeamsIT {
                 .mapToObj(i -> creation(i % 2 == 0 ? a : b, team + "-" + i))
                 .toList();
 
-        assertThat(together(requests)).containsExactlyInAnyOrder("ok", "ok", "ok", "team_full", "team_full", "team_full");
+        assertThat(together(requests))
+                .containsExactlyInAnyOrder("ok", "ok", "ok", "team_full", "team_full", "team_full");
     }
 
     private static void raceWithTheCreation(ApiClient a, ApiClient b, String team, boolean adopt) throws Exception {
@@ -209,8 +213,11 @@ class TeamsIT {
         BackupCommands.run(0, builder.onEtcd().options(prefix), "restore", backup);
 
         try (InProcessGateway first = builder.start();
-                InProcessGateway second =
-                        gateway("b").onEtcd().certs(first.certs()).options(prefix).start()) {
+                InProcessGateway second = gateway("b")
+                        .onEtcd()
+                        .certs(first.certs())
+                        .options(prefix)
+                        .start()) {
             ApiClient admin = central(first);
             ApiClient old = api(second, token);
             assertThat(result(creation(old, "ml-b").call())).isEqualTo("team_full");
@@ -262,7 +269,9 @@ class TeamsIT {
         try (InProcessGateway gateway = gateway("a").nodes(configured).start()) {
             JsonNode lists = central(gateway).ok("GET /namespaces");
 
-            assertThat(lists.get("namespaces").findValuesAsText("name")).contains("other-file").doesNotContain("ml-file");
+            assertThat(lists.get("namespaces").findValuesAsText("name"))
+                    .contains("other-file")
+                    .doesNotContain("ml-file");
             assertThat(lists.toString()).contains("reserved for the team ml");
             AdminCli.at(gateway).assertFails("team create other --adopt", 1, "comes from the configuration file");
         }
@@ -273,8 +282,9 @@ class TeamsIT {
     }
 
     private static void awaitOwner(ApiClient api, String namespace, String team) {
-        await().untilAsserted(() ->
-                assertThat(api.ok("GET /namespaces/" + namespace).get("team").asText("none")).isEqualTo(team));
+        await().untilAsserted(() -> assertThat(
+                        api.ok("GET /namespaces/" + namespace).get("team").asText("none"))
+                .isEqualTo(team));
     }
 
     private static String result(Response response) {

@@ -183,7 +183,8 @@ class ThrowawayIT {
 
             assertThat(key.renew(gateway, "node/1").error()).isEqualTo("not_enrolled");
             assertThat(api().ok("GET /audit").toString()).contains("the idle namespace was deleted", "idle for 1m");
-            assertThat(new EnrollingGateway(gateway).admin().namespace(permanent)).isPresent();
+            assertThat(new EnrollingGateway(gateway).admin().namespace(permanent))
+                    .isPresent();
         }
     }
 
@@ -191,30 +192,43 @@ class ThrowawayIT {
     @Tag("long")
     void theIdleTime_isSetOnlyAtTheCreation_andSurvivesOtherChanges() throws Exception {
         start();
-        JsonNode created = cli.ok(CREATE + " --join-token --uses 3 --ephemeral --json").json().get(0);
+        JsonNode created = cli.ok(CREATE + " --join-token --uses 3 --ephemeral --json")
+                .json()
+                .get(0);
         assertThat(created.at("/join_token/max_uses").asInt()).isEqualTo(3);
         assertThat(created.at("/join_token/ephemeral").asBoolean()).isTrue();
         assertThat(cli.ok(CREATE).out()).contains("unchanged");
         cli.ok("namespace create db");
-        Path file = Files.writeString(
-                dir.resolve("apply.yaml"), "namespaces: {db: {managed: true, delete-when-idle: 1h}}");
+        Path file =
+                Files.writeString(dir.resolve("apply.yaml"), "namespaces: {db: {managed: true, delete-when-idle: 1h}}");
         Map.of(
-                        "create trial", "cannot be changed",
-                        "create trial --delete-when-idle 2m", "cannot be changed",
-                        "create db --delete-when-idle 1m", "cannot be changed",
-                        "create alpha --delete-when-idle 1m", "configuration file",
-                        "create other --delete-when-idle 9s", "10s to 30d",
-                        "create other --delete-when-idle 31d", "10s to 30d",
-                        "create other --uses 2", "require --join-token",
-                        "configure db --set delete-when-idle=1h", "only when a managed namespace is created",
-                        "configure alpha --set delete-when-idle=1h", "only when a managed namespace is created",
-                        "apply -f " + file, "delete-when-idle")
+                        "create trial",
+                        "cannot be changed",
+                        "create trial --delete-when-idle 2m",
+                        "cannot be changed",
+                        "create db --delete-when-idle 1m",
+                        "cannot be changed",
+                        "create alpha --delete-when-idle 1m",
+                        "configuration file",
+                        "create other --delete-when-idle 9s",
+                        "10s to 30d",
+                        "create other --delete-when-idle 31d",
+                        "10s to 30d",
+                        "create other --uses 2",
+                        "require --join-token",
+                        "configure db --set delete-when-idle=1h",
+                        "only when a managed namespace is created",
+                        "configure alpha --set delete-when-idle=1h",
+                        "only when a managed namespace is created",
+                        "apply -f " + file,
+                        "delete-when-idle")
                 .forEach((command, message) -> {
                     AdminCli.Result result = cli.run("namespace " + command);
                     assertThat(result.exitCode()).as(command).isNotZero();
                     assertThat(result.err()).as(command).contains(message);
                 });
-        assertThat(api().send("PATCH /namespaces/trial", "{'delete_when_idle': null}").message())
+        assertThat(api().send("PATCH /namespaces/trial", "{'delete_when_idle': null}")
+                        .message())
                 .contains("only when a managed namespace is created");
 
         cli.apply(Files.writeString(file, "namespaces: {trial: {managed: true, credential-lifetime: 1h}}"));
@@ -231,7 +245,8 @@ class ThrowawayIT {
         try (MemberChannel node = startAndEnroll()) {
             NodeCalls.register(node, 1, 1);
             pass(30);
-            Instant expiry = key.renew(gateway, "node/1").certificate().getNotAfter().toInstant();
+            Instant expiry =
+                    key.renew(gateway, "node/1").certificate().getNotAfter().toInstant();
             gateway.elapse(Duration.ofSeconds(40));
             pass(120);
             assertThat(page()).contains("It stays at least until " + expiry);
@@ -332,11 +347,14 @@ class ThrowawayIT {
     @Tag("long")
     void e7_renewalsAtAStandbyCount_andATakeoverDuringTheLastCheckRestartsTheTimer() throws Exception {
         Duration idleTime = Duration.ofSeconds(15);
-        try (InProcessGateway owner = clustered("a").wrapStore(HoldingStore::new).start()) {
+        try (InProcessGateway owner =
+                clustered("a").wrapStore(HoldingStore::new).start()) {
             owner.awaitTakeover(Instant.EPOCH);
             gateway = clustered("b").certs(owner.certs()).start();
             lastCheck.isArmed = true;
-            String token = AdminCli.at(gateway).ok("namespace create trial --delete-when-idle 15s --join-token").out();
+            String token = AdminCli.at(gateway)
+                    .ok("namespace create trial --delete-when-idle 15s --join-token")
+                    .out();
             EnrollmentClient.Reply credentials = key.enroll(gateway, JoinToken.parse(token.strip()));
             long enrolledAt = System.nanoTime();
             await().pollInterval(Duration.ofSeconds(1)).until(() -> {

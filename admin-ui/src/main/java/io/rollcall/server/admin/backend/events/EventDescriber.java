@@ -143,7 +143,8 @@ final class EventDescriber {
                 isInCluster
                         ? "this gateway gave up the namespace, so that another gateway can take it over"
                         : "the gateway stopped serving the namespace";
-            case NAMESPACE_IDLE -> isRefused ? "the idle namespace could not be deleted" : "the idle namespace was deleted";
+            case NAMESPACE_IDLE ->
+                isRefused ? "the idle namespace could not be deleted" : "the idle namespace was deleted";
             case NAMESPACE_ERASED -> "the nodes and history of the deleted namespace were erased";
             case CHECKPOINT -> "a checkpoint was written to the audit log";
             case CHAIN_BROKEN -> "the audit log was modified or corrupted";

@@ -89,7 +89,10 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                         new NewFile(CA, ca.certificatePem(), Readers.EVERYONE),
                         new NewFile(CA_KEY, ca.keyPem(), Readers.GATEWAY),
                         new NewFile(MASTER_KEY, MasterKey.generate(random), Readers.GATEWAY),
-                        new NewFile(ADMIN, new AdminJson(consoleUrl(), ca.certificatePem()).withToken(token.secret()), Readers.OWNER),
+                        new NewFile(
+                                ADMIN,
+                                new AdminJson(consoleUrl(), ca.certificatePem()).withToken(token.secret()),
+                                Readers.OWNER),
                         new NewFile(CONFIG, gatewayYaml(token), Readers.EVERYONE)));
     }
 

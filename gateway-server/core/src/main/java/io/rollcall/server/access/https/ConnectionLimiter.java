@@ -54,8 +54,7 @@ final class ConnectionLimiter implements Connection.Listener {
 
     ConnectionLimiter(ClientLimits limits, Ticker ticker) {
         this.limits = limits;
-        this.trusted =
-                new FairPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_TENANT, limits.maxTrusted());
+        this.trusted = new FairPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_TENANT, limits.maxTrusted());
         this.untrusted = new UntrustedConnections(limits);
         this.ticker = ticker;
         this.logLines = TokenBuckets.oncePer(LOG_INTERVAL, ticker);

@@ -40,8 +40,7 @@ public final class ScrapeToken {
      * @param dataDir the data directory, which is created if it is missing
      * @throws IOException if the file cannot be read or written, or the token in it is too short
      */
-    public static ScrapeToken open(Path dataDir, RecordStore store, SecureRandom random)
-            throws IOException {
+    public static ScrapeToken open(Path dataDir, RecordStore store, SecureRandom random) throws IOException {
         Path file = Files.createDirectories(dataDir).resolve(DataDirectory.METRICS_TOKEN_FILE);
         String fromFile = Files.exists(file) ? read(file) : null;
         String token = synchronize(store, fromFile, random);

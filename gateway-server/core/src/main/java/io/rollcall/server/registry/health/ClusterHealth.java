@@ -291,14 +291,19 @@ public final class ClusterHealth {
     public List<Integer> membersWithDisks() {
         Bootstrap bootstrap = state.bootstrap();
         Stream<NodeId> running = state.nodes().values().stream()
-                .filter(node -> bootstrap.hasDisks() && node.isLive() && node.role().isMember() && !node.isLegacy())
+                .filter(node ->
+                        bootstrap.hasDisks() && node.isLive() && node.role().isMember() && !node.isLegacy())
                 .map(Node::id);
         Stream<NodeId> missing = state.endedSessions().byNode().keySet().stream()
                 .filter(id -> state.endedSessions()
                         .departureOf(id)
                         .filter(departure -> departure.isMissingFrom(bootstrap))
                         .isPresent());
-        return Stream.concat(running, missing).map(NodeId::value).distinct().sorted().toList();
+        return Stream.concat(running, missing)
+                .map(NodeId::value)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns the expected nodes that are not ready, ordered by ID. */

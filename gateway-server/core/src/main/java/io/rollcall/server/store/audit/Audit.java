@@ -80,7 +80,14 @@ public final class Audit implements AutoCloseable {
     private @Nullable AuditStream stream;
 
     /** Opens the database, but writes nothing and starts no thread. */
-    Audit(Path dataDir, @Nullable SqliteStore store, AuditSettings settings, Tenants tenants, Clock clock, Ticker ticker, Alarms alarms)
+    Audit(
+            Path dataDir,
+            @Nullable SqliteStore store,
+            AuditSettings settings,
+            Tenants tenants,
+            Clock clock,
+            Ticker ticker,
+            Alarms alarms)
             throws IOException {
         Database database = store == null ? AuditDatabase.open(dataDir) : store.database();
         String name = store == null ? AuditDatabase.FILE : SqliteStore.FILE;

@@ -56,8 +56,8 @@ final class AuditShares {
 
     /** Splits a group by a key of the chains' names, and returns the parts above an equal share, the largest first. */
     private static Stream<Group> divide(Group whole, Function<String, Object> key) {
-        Map<Object, List<Chain>> parts = whole.chains().stream()
-                .collect(Collectors.groupingBy(chain -> key.apply(chain.name())));
+        Map<Object, List<Chain>> parts =
+                whole.chains().stream().collect(Collectors.groupingBy(chain -> key.apply(chain.name())));
         long share = whole.share() / Math.max(1, parts.size());
         return parts.values().stream()
                 .map(part -> new Group(part, share, Chain.totalBytes(part) - share))

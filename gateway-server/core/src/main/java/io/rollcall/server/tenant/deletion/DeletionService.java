@@ -92,7 +92,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         kinds = List.of(
                 blocklist::removeAll, (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
 
-        idle = new IdleCollector(base, enrollment.state(), registry, deleter, cluster.audit(), this::havePeersPublished);
+        idle = new IdleCollector(
+                base, enrollment.state(), registry, deleter, cluster.audit(), this::havePeersPublished);
         records.onQuarantine(registry::markRecordsDamaged);
         enrollment.served().deferNewWhile(deleter::mayHaveMissedADeletion);
     }

@@ -141,7 +141,10 @@ final class IdleCollector {
                 timers.remove(record.id());
                 log.atWarn()
                         .addKeyValue("namespace", record.name())
-                        .log("cannot delete the idle namespace {}; its timer restarts: {}", record.name(), e.toString());
+                        .log(
+                                "cannot delete the idle namespace {}; its timer restarts: {}",
+                                record.name(),
+                                e.toString());
                 return; // The other steps would probably wait for the same store.
             }
         }
@@ -156,17 +159,19 @@ final class IdleCollector {
         Observation seen = Observation.of(ClusterHealth.of(registry, nodes), namespace, enrollment, clock.instant());
         long now = ticker.read();
         Timer before = timers.get(record.id());
-        long startedAt =
-                before != null && IdleRule.hasStayedIdle(before.last(), seen, Duration.ofNanos(now - before.observedAt()))
-                        ? before.startedAt()
-                        : now;
+        long startedAt = before != null
+                        && IdleRule.hasStayedIdle(before.last(), seen, Duration.ofNanos(now - before.observedAt()))
+                ? before.startedAt()
+                : now;
         timers.put(record.id(), new Timer(seen, now, startedAt));
-        return IdleRule.decide(seen, Duration.ofNanos(now - startedAt), namespace.idleTime().orElseThrow());
+        return IdleRule.decide(
+                seen, Duration.ofNanos(now - startedAt), namespace.idleTime().orElseThrow());
     }
 
     /** @param since null removes the mark */
     private NamespaceRecord mark(NamespaceRecord record, @Nullable Instant since) throws IOException {
-        NamespaceRecord next = record.with(Objects.requireNonNull(record.issued()).withClosingSince(since));
+        NamespaceRecord next =
+                record.with(Objects.requireNonNull(record.issued()).withClosingSince(since));
         enrollment.namespaces().records().put(record, next, Map.of(), List.of());
         return next;
     }

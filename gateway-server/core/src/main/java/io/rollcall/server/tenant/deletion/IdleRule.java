@@ -80,7 +80,8 @@ public final class IdleRule {
         /** Returns when the last certificate of a node that may still be running expires. */
         private Instant silentUntil() {
             return certificates.stream()
-                    .filter(certificate -> certificate.identity().nodeId().stream().anyMatch(this::mayBeRunning))
+                    .filter(certificate ->
+                            certificate.identity().nodeId().stream().anyMatch(this::mayBeRunning))
                     .map(Certificate::expiresAt)
                     .max(Comparator.naturalOrder())
                     .orElse(Instant.MIN);
@@ -136,7 +137,8 @@ public final class IdleRule {
                     case UNKNOWN -> "Its health is unknown at this gateway.";
                     case IN_USE -> "It is in use.";
                     case EXPECTS_MEMBERS ->
-                        "It stays because its cluster still expects " + Issue.naming(seen.cluster().membersWithDisks())
+                        "It stays because its cluster still expects "
+                                + Issue.naming(seen.cluster().membersWithDisks())
                                 + ", whose data may be on disk. If that data is no longer needed, remove each expected"
                                 + " node, or delete the namespace.";
                     case SILENT ->

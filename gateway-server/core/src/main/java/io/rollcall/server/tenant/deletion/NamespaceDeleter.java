@@ -136,7 +136,10 @@ public final class NamespaceDeleter {
     /** Starts to delete a namespace that has exactly this record, and does not wait for the result. */
     void startIfUnchanged(String by, NamespaceRecord namespace) throws IOException {
         NamespaceName name = new NamespaceName(namespace.name());
-        remove(new Administrator(by, List.of()), namespace, deletions.refresh(name).orElse(null));
+        remove(
+                new Administrator(by, List.of()),
+                namespace,
+                deletions.refresh(name).orElse(null));
     }
 
     private void remove(Administrator by, NamespaceRecord namespace, @Nullable NamespaceDeletion previous)

@@ -104,7 +104,8 @@ public record Enroller(
     private void requireNotClosing(ManagedNamespace namespace) throws EnrollmentRefusedException {
         if (state.namespaces()
                 .find(namespace.name())
-                .filter(latest -> latest.id().equals(namespace.id()) && latest.closingSince().isEmpty())
+                .filter(latest -> latest.id().equals(namespace.id())
+                        && latest.closingSince().isEmpty())
                 .isEmpty()) {
             throw Reason.UNAVAILABLE.because("the namespace is about to be deleted; retry in case it is kept");
         }
@@ -136,7 +137,8 @@ public record Enroller(
     private EnrolledIdentity storeIfRequired(ManagedNamespace namespace, EnrolledIdentity identity)
             throws IOException, EnrollmentRefusedException {
         Instant now = clock.instant();
-        if (!namespace.storesRenewalsOf(identity) || now.isBefore(identity.renewedAt().plus(MIN_WRITE_INTERVAL))) {
+        if (!namespace.storesRenewalsOf(identity)
+                || now.isBefore(identity.renewedAt().plus(MIN_WRITE_INTERVAL))) {
             return identity;
         }
         requireCurrentState();

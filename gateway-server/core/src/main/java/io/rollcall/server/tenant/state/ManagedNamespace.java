@@ -89,7 +89,8 @@ public record ManagedNamespace(
     }
 
     public ManagedNamespace withAuthorities(List<Authority> changed) {
-        return new ManagedNamespace(name, id, createdBy, createdAt, settings, changed, longerCredentialsUntil, throwaway);
+        return new ManagedNamespace(
+                name, id, createdBy, createdAt, settings, changed, longerCredentialsUntil, throwaway);
     }
 
     /** Returns the idle time after which the gateway deletes the namespace, or empty if it never does. */

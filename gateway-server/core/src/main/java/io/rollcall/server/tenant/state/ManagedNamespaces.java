@@ -86,18 +86,22 @@ public record ManagedNamespaces(
     }
 
     public void create(
-            Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime, NameCheck otherUses)
+            Administrator by,
+            NamespaceName name,
+            IssuanceRules settings,
+            NamespaceSettings own,
+            @Nullable Duration idleTime,
+            NameCheck otherUses)
             throws IOException, ChangeRefusedException {
         requireMasterKey();
         if (records.findLatest(name.value())
                 .filter(record -> record.source() == Source.API)
                 .isPresent()) {
-            String remedy = find(name.value()).flatMap(ManagedNamespace::idleTime).equals(Optional.ofNullable(idleTime))
-                    ? "; to change its settings, configure it"
-                    : " with another value of delete-when-idle, which cannot be changed; choose another name";
-            throw new ChangeRefusedException(
-                    "already_exists",
-                    "the namespace " + name + " already exists" + remedy);
+            String remedy =
+                    find(name.value()).flatMap(ManagedNamespace::idleTime).equals(Optional.ofNullable(idleTime))
+                            ? "; to change its settings, configure it"
+                            : " with another value of delete-when-idle, which cannot be changed; choose another name";
+            throw new ChangeRefusedException("already_exists", "the namespace " + name + " already exists" + remedy);
         }
         List<Change> unusedName = otherUses.requireUnused(name);
         records.requireRoom();
@@ -109,7 +113,12 @@ public record ManagedNamespaces(
      *
      * @throws ChangeRefusedException if the master key is missing or wrong
      */
-    public NamespaceRecord draft(Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime)
+    public NamespaceRecord draft(
+            Administrator by,
+            NamespaceName name,
+            IssuanceRules settings,
+            NamespaceSettings own,
+            @Nullable Duration idleTime)
             throws ChangeRefusedException {
         Authorities keys = requireMasterKey();
         Collection<ManagedNamespace> existing = all();
@@ -122,7 +131,8 @@ public record ManagedNamespaces(
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
         Throwaway throwaway = idleTime == null ? null : new Throwaway(idleTime, null);
-        ManagedNamespace created = new ManagedNamespace(ref.name(), ref.id(), by.name(), now, settings, first, now, throwaway);
+        ManagedNamespace created =
+                new ManagedNamespace(ref.name(), ref.id(), by.name(), now, settings, first, now, throwaway);
         return new NamespaceRecord(ref.name(), ref.id(), null, Source.API, own, created, null);
     }
 

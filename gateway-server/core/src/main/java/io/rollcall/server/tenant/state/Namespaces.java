@@ -79,7 +79,8 @@ public final class Namespaces {
         Tenants tenants = budget.tenants();
         synchronized (tenants) { // An earlier deletion must not overwrite a concurrent creation.
             find(name)
-                    .ifPresentOrElse(record -> tenants.put(name, record.team()), () -> tenants.putDeleted(name, lastTeam));
+                    .ifPresentOrElse(
+                            record -> tenants.put(name, record.team()), () -> tenants.putDeleted(name, lastTeam));
         }
     }
 

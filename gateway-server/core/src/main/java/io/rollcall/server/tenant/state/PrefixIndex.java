@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param json the stored value, or null if no namespace has the prefix
  */
-record PrefixIndex(String prefix, Set<String> names, @Nullable String json) {
+record PrefixIndex(
+        String prefix, Set<String> names, @Nullable String json) {
     private record Stored(List<String> namespaces) {}
 
     static PrefixIndex read(RecordStore store, String prefix) throws IOException {

@@ -177,8 +177,9 @@ public final class Teams {
                     + " adopt at most " + MAX_ADOPTED + "; delete some of them, or choose another name");
         }
         if (StoredRecords.toJson(existing).length() > MAX_ADOPTED_BYTES) {
-            throw new ChangeRefusedException("the records of the namespaces with the team's prefix exceed 1 MiB, which"
-                    + " is the most that a team can adopt; shorten their CRLs or trust bundles, or choose another name");
+            throw new ChangeRefusedException(
+                    "the records of the namespaces with the team's prefix exceed 1 MiB, which"
+                            + " is the most that a team can adopt; shorten their CRLs or trust bundles, or choose another name");
         }
         if (existing.size() > team.maxNamespaces()) {
             throw new ChangeRefusedException(

@@ -78,14 +78,7 @@ class ConnectionsTest {
         policies = TestTrustPolicies.of(config, clock);
         trust = new ClientTrustManager(policies, clock);
         quotas = TestQuotas.withConnections(policies.served(), MAX_CONNECTIONS);
-        connections = new Connections(
-                policies,
-                quotas,
-                trust,
-                tokens,
-                listener,
-                Freshness.ALWAYS_CURRENT,
-                clock);
+        connections = new Connections(policies, quotas, trust, tokens, listener, Freshness.ALWAYS_CURRENT, clock);
     }
 
     private Connection open(X509Certificate certificate) throws Exception {

@@ -54,7 +54,8 @@ class WatchStreamTest {
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final Feed feed = new Feed(100, Long.MAX_VALUE, namespace -> 1, new Tenants(), Duration.ofSeconds(15), pool, ticker);
+    private final Feed feed =
+            new Feed(100, Long.MAX_VALUE, namespace -> 1, new Tenants(), Duration.ofSeconds(15), pool, ticker);
     private final ManualCall<EncodedReply, WatchNodesResponse> client = new ManualCall<>(WatchStreamTest::parse);
     private Registry registry;
     private WatchService service;

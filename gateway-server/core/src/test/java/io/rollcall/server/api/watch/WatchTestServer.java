@@ -86,7 +86,14 @@ final class WatchTestServer implements AutoCloseable {
     }
 
     WatchTestServer(int historySize) throws IOException {
-        feed = new Feed(historySize, Long.MAX_VALUE, namespace -> 100, new Tenants(), Duration.ofSeconds(15), pool, System::nanoTime);
+        feed = new Feed(
+                historySize,
+                Long.MAX_VALUE,
+                namespace -> 100,
+                new Tenants(),
+                Duration.ofSeconds(15),
+                pool,
+                System::nanoTime);
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
                 new DiscardingAuditSink(),

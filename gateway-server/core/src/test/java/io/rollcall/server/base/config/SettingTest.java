@@ -102,7 +102,14 @@ class SettingTest {
                 .containsExactly(
                         new RoleMapping("/a=b", "viewer", Optional.empty(), Optional.empty()),
                         new RoleMapping("makers", "operator", NamespaceName.parse("alpha"), Optional.empty()));
-        for (String wrong : List.of("makers", "=viewer", "makers=boss", "makers=viewer:Alpha", "makers=viewer:", "a=viewer:team/", "a=viewer:team/ml-db")) {
+        for (String wrong : List.of(
+                "makers",
+                "=viewer",
+                "makers=boss",
+                "makers=viewer:Alpha",
+                "makers=viewer:",
+                "a=viewer:team/",
+                "a=viewer:team/ml-db")) {
             assertThatThrownBy(() -> Setting.OIDC_ROLES.parse(wrong, here))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("expected");

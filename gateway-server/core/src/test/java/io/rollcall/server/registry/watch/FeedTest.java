@@ -32,7 +32,8 @@ class FeedTest {
 
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
-    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
+    private final Feed feed =
+            new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
     private final FeedNamespaceFixture alpha = new FeedNamespaceFixture(feed);
 
     private Subscription watch(ResumePoint from, RecordingSink sink) {
@@ -237,7 +238,8 @@ class FeedTest {
      */
     @Test
     void w1_theHistory_isBoundedBySize_andDropsTheOldestFirst() {
-        Feed small = new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
+        Feed small =
+                new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(small);
         beta.change(10);
         for (long seen = 0; seen <= 10; seen++) {

@@ -112,7 +112,8 @@ class IdentityLimitTest {
         assertThatThrownBy(() -> new PodEnrollment(null, identities, collector, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
-        collector.makeSpace(new ManagedNamespace("beta", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW, null));
+        collector.makeSpace(
+                new ManagedNamespace("beta", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW, null));
     }
 
     @Test

@@ -507,8 +507,8 @@ class NamespaceEditorTest {
         Instant now = clock.instant();
         ManagedNamespace issued = new ManagedNamespace(
                 "beta", "id", "ana", now, IssuanceRules.DEFAULT, List.of(Authority.of(1, "", "", "", now)), now, null);
-        NamespaceRecord beta =
-                new NamespaceRecord("beta", "id", null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
+        NamespaceRecord beta = new NamespaceRecord(
+                "beta", "id", null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
         gateway.records.put(null, beta, Map.of(), List.of());
         exhaust(gateway);
         KubernetesRule rule =

@@ -148,10 +148,16 @@ class TeamsTest {
         switch (verb) {
             case "team", "adopt" ->
                 teams.create(ADMIN, "ml", Integer.parseInt(argument), verb.equals("adopt"), new SecureRandom());
-            case "max" -> teams.setMaxNamespaces(ADMIN, teams.findLatest("ml").orElseThrow(), Integer.parseInt(argument));
+            case "max" ->
+                teams.setMaxNamespaces(ADMIN, teams.findLatest("ml").orElseThrow(), Integer.parseInt(argument));
             case "end" -> teams.delete(ADMIN, teams.findLatest("ml").orElseThrow());
             case "add" -> put(gateway, argument, Source.API, List.of());
-            case "own" -> put(gateway, argument, Source.API, List.of(teams.condition(teams.find("ml").orElseThrow())));
+            case "own" ->
+                put(
+                        gateway,
+                        argument,
+                        Source.API,
+                        List.of(teams.condition(teams.find("ml").orElseThrow())));
             case "file" -> put(gateway, argument, Source.FILE, List.of());
             case "drop" -> gateway.remove(gateway.findLatest(argument).orElseThrow(), List.of());
             default -> throw new AssertionError(verb);
@@ -161,7 +167,8 @@ class TeamsTest {
     private static void put(Namespaces gateway, String name, Source source, List<RecordStore.Change> conditions)
             throws IOException, ChangeRefusedException {
         String crl = name.endsWith("large") ? "A".repeat(600_000) : "";
-        StoredTrust trust = new StoredTrust(Map.of(), Map.of(ExternalTrust.CRL, new StoredTrust.Content(crl, List.of())));
+        StoredTrust trust =
+                new StoredTrust(Map.of(), Map.of(ExternalTrust.CRL, new StoredTrust.Content(crl, List.of())));
         NamespaceRecord record = new NamespaceRecord(name, "id", null, source, NamespaceSettings.NONE, null, trust);
         gateway.putIfRoom(gateway.find(name).orElse(null), record, Map.of(), conditions);
     }

@@ -82,7 +82,8 @@ public final class FairExecutor {
     /** Moves the callers who have only such a payer behind all others, and keeps their order. */
     private void moveToEnd(Predicate<Payer> hadTurn) {
         for (Requester caller : List.copyOf(waiting.keySet())) {
-            if (caller.payers().size() == 1 && hadTurn.test(caller.payers().iterator().next())) {
+            if (caller.payers().size() == 1
+                    && hadTurn.test(caller.payers().iterator().next())) {
                 waiting.put(caller, Objects.requireNonNull(waiting.remove(caller)));
             }
         }

@@ -113,7 +113,8 @@ public final class FairPool {
     synchronized Payer payerOf(Requester caller) {
         return Collections.min(
                 caller.payers(),
-                Comparator.comparing((Payer payer) -> reachedLimit(caller, payer).isPresent())
+                Comparator.comparing(
+                                (Payer payer) -> reachedLimit(caller, payer).isPresent())
                         .thenComparingLong(this::heldByTenant));
     }
 

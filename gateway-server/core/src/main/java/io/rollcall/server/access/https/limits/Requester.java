@@ -44,7 +44,8 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
      * Returns a caller with roles in these namespaces and teams. Callers with several namespaces of a team share one
      * payer, so that they cannot use up the part of each namespace in turn.
      */
-    public static Requester of(String user, Collection<String> namespaces, Collection<String> teamIds, Tenants tenants) {
+    public static Requester of(
+            String user, Collection<String> namespaces, Collection<String> teamIds, Tenants tenants) {
         Map<Tenant, Payer> payers = new HashMap<>();
         teamIds.stream().map(Tenant::team).forEach(team -> payers.put(team, Payer.common(team)));
         for (String namespace : namespaces) {
