@@ -202,7 +202,7 @@ public final class AdminConsole implements AutoCloseable {
         importToken(settings);
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, facades, freshness, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
-        sessions = new Sessions(failFast, accounts, oidcVersion, random, clock);
+        sessions = new Sessions(failFast, accounts, oidcVersion, tenants, random, clock);
         ConsoleOrigin origin = new ConsoleOrigin(settings.get(Setting.CONSOLE_URL));
         Optional<AttemptCookies> attempts =
                 provider.isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import com.google.common.base.Ticker;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.https.ConsoleTls;
 import io.rollcall.server.admin.accounts.ApiToken;

@@ -44,7 +44,7 @@ public record Node(
     }
 
     /** Returns whether the node sent no incarnation. Such a client does not notice when the epoch changes. */
-    boolean isLegacy() {
+    public boolean isLegacy() {
         return session.incarnation().implicit();
     }
 

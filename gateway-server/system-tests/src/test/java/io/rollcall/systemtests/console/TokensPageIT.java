@@ -7,6 +7,7 @@ import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.systemtests.console.PageChecks.Display;
 import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.systemtests.harness.AdminCli;

@@ -17,7 +17,7 @@ import java.util.Set;
 public record ExternalTrust(NamespaceName name, Map<String, String> options, Map<String, InputFile> files) {
     public static final String JWKS = "jwks";
 
-    static final String BUNDLE = "trust-bundle";
+    public static final String BUNDLE = "trust-bundle";
     public static final String CRL = "crl";
     static final String JWKS_CA = "jwks-ca";
     static final String RSA_ALGORITHM = "jwks-rsa-algorithm";
