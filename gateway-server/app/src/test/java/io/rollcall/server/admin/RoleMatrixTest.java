@@ -12,6 +12,7 @@ import static io.rollcall.server.admin.RoleMatrixTest.Permission.VIEW_TEAM;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +53,8 @@ class RoleMatrixTest {
     private static final String RIVAL = "can";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(?:\\w+:)?(\\w+)}");
+    private static final String TRUST = "{'definition': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'},"
+            + " 'files': {'ca': '%s', 'keys': '%s'}}";
     private static final int MAX_TARGETS = 400;
 
     /** In ascending order. A role in a team or in all namespaces has all permissions up to a certain one. */
@@ -135,9 +140,10 @@ class RoleMatrixTest {
     @Test
     @Tag("e2e")
     void i1_everyRoute_isInTheMatrix_andProtectsATeamFromAnother() throws Exception {
-        assertThat(rows().stream().map(Row::route).distinct())
-                .as("add each new route to role-matrix.txt")
-                .containsExactlyInAnyOrderElementsOf(ConsoleEndpoints.routes(fixture.console));
+        Set<String> listed = rows().stream().map(Row::route).collect(Collectors.toSet());
+        assertThat(Sets.symmetricDifference(listed, ConsoleEndpoints.routes(fixture.console)))
+                .as("role-matrix.txt must list exactly the console's routes")
+                .isEmpty();
         addSession("rival", upTo(SIGN_IN), setup.member("rival", "administrator", RIVAL));
         addToken("rival", upTo(SIGN_IN), setup.teamToken("ci", "administrator", RIVAL));
         checkAllRows();
@@ -220,7 +226,8 @@ class RoleMatrixTest {
     }
 
     private void checkAllRows() throws Exception {
-        value("name"); // The routes that list namespaces need one to hide.
+        // The routes that list namespaces, blocks, users and tokens need something to hide.
+        expand("{name} {external} {user} {token} {event}");
         for (Row row : rows()) {
             for (Caller caller : callers) {
                 if (row.accepts(caller)) {
@@ -316,6 +323,8 @@ class RoleMatrixTest {
             case "id" -> "1";
             case "new" -> unused;
             case "name" -> createNamespace(TEAM + "-" + ++namespaces);
+            case "external" -> createExternalNamespace(TEAM + "-" + ++namespaces);
+            case "trust" -> TRUST.formatted(base64("alpha/ca.pem"), base64("alpha/jwks.json"));
             case "event" -> fixture.eventId("namespace=" + value("name"));
             case "empty" -> {
                 setup.createTeam(unused);
@@ -340,7 +349,7 @@ class RoleMatrixTest {
         };
     }
 
-    /** Creates a namespace with the join token 1, the leader 1, the stopped node 2, and a block for node 9. */
+    /** Creates a namespace with the join token 1, the leader 1 and the stopped node 2. */
     private String createNamespace(String name) {
         setup.createNamespace(name);
         TestEnrollment enrollment = new TestEnrollment(fixture);
@@ -348,9 +357,19 @@ class RoleMatrixTest {
         enrollment.enroll(token, "node/1", Duration.ZERO);
         enrollment.enroll(token, "node/2", Duration.ZERO);
         fixture.join(name, TestNode.leader(1));
+        return name;
+    }
+
+    /** Only a namespace with an external CA can have a blocked certificate. */
+    private String createExternalNamespace(String name) throws Exception {
+        setup.call("PUT", "/namespaces/" + name, value("trust"));
         setup.call(
                 "POST", "/certificates/block", "{'member': '" + name + "/node/9', 'serial': '1f', 'reason': 'lost'}");
         return name;
+    }
+
+    private String base64(String file) throws IOException {
+        return Base64.getEncoder().encodeToString(Files.readAllBytes(fixture.certs.dir().resolve(file)));
     }
 
     private Browser signInWithOidc(String group) throws Exception {

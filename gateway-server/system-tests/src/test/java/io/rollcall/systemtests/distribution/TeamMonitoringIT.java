@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -150,13 +151,21 @@ class TeamMonitoringIT {
                 .replace(
                         "https://hooks.example.org",
                         "http://127.0.0.1:" + hooks.getAddress().getPort());
-        return ChildProcess.command(
-                List.of(
-                        Tool.ALERTMANAGER.path(),
+        Path program = Path.of(Tool.ALERTMANAGER.path());
+        List<String> command = new ArrayList<>();
+        if (!Files.exists(Path.of("/usr/share/prometheus/alertmanager"))) {
+            // Debian's build reads its templates from a fixed path, which a private mount namespace provides.
+            Tool.requireRoot("running an Alertmanager that is only unpacked");
+            String script = "mount --bind \"$0\" /usr/share && exec \"$@\"";
+            String share = program.getParent().resolveSibling("share").toString();
+            command.addAll(List.of(Tool.UNSHARE.path(), "--mount", "sh", "-c", script, share));
+        }
+        command.addAll(List.of(
+                        program.toString(),
                         "--config.file=" + Files.writeString(dir.resolve("alertmanager.yml"), documented),
                         "--storage.path=" + dir.resolve("alertmanager"),
                         "--cluster.listen-address=",
-                        "--web.listen-address=" + address),
-                Map.of());
+                        "--web.listen-address=" + address));
+        return ChildProcess.command(command, Map.of());
     }
 }
