@@ -14,13 +14,13 @@
     <section class="card issued" data-testid="issued">
         <h2>API token ${model.issued().token().name()}</h2>
         <p>Download the file or copy the secret now. Neither will be shown again.</p>
-        <div><a class="button primary" download="admin.json" href="${file.dataUrl(secret)}">Download admin.json</a></div>
+        <div><a class="button primary" download="admin.json" href="data:application/json;base64,${file.base64(secret)}">Download admin.json</a></div>
         <p>Pass the file to <code>rollcall</code> with <code>--admin</code>, or make it the default:</p>
         @template.part.command(text = "chmod 600 admin.json && mkdir -p ~/.config/rollcall && mv -i admin.json ~/.config/rollcall/")
         @if(file.ca() == null)
             <p class="small">The gateway has no <code>tls-ca</code>, so <code>rollcall</code> verifies it with Java's trust store. If the gateway has a private CA, put that certificate into the file's field <code>ca</code>.</p>
         @elseif(model.issued().mayHaveProxy())
-            <p class="small">If a proxy serves ${file.url()} with its own certificate, <a download="admin.json" href="${file.withoutCa().dataUrl(secret)}">download the file without the gateway's CA</a> instead.</p>
+            <p class="small">If a proxy serves ${file.url()} with its own certificate, <a download="admin.json" href="data:application/json;base64,${file.withoutCa().base64(secret)}">download the file without the gateway's CA</a> instead.</p>
         @endif
         <p>Other programs, such as Prometheus, send this secret as a bearer token:</p>
         <p class="secret wrap"><code data-testid="secret">${secret}</code></p>

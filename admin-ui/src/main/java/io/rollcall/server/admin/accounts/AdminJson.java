@@ -42,10 +42,12 @@ public record AdminJson(String url, @Nullable String ca) {
                 + "\n";
     }
 
-    /** Returns a link that contains the file (RFC 2397), so that the gateway need not keep the secret for a download. */
-    public String dataUrl(String secret) {
-        return "data:application/json;base64,"
-                + Base64.getEncoder().encodeToString(withToken(secret).getBytes(StandardCharsets.UTF_8));
+    /**
+     * Encodes the file for a data URL (RFC 2397), so that the gateway need not keep the secret for a download. The
+     * template must supply the URL's prefix, because jte drops an {@code href} value that starts with {@code data:}.
+     */
+    public String base64(String secret) {
+        return Base64.getEncoder().encodeToString(withToken(secret).getBytes(StandardCharsets.UTF_8));
     }
 
     public AdminJson withoutCa() {
