@@ -53,7 +53,7 @@ class AccountsTest extends GatewayConsoleTest {
         add("anna", GatewayFixture.access("operator", "alpha"));
         assertThat(admin.get("/api/v1/accounts").body())
                 .contains(
-                        "{\"user\":\"anna\",\"access\":{\"global_role\":null,\"namespaces\":{\"alpha\":\"operator\"}},\"must_change_password\":true}")
+                        "{\"user\":\"anna\",\"access\":{\"global_role\":null,\"teams\":{},\"namespaces\":{\"alpha\":\"operator\"}},\"must_change_password\":true}")
                 .contains("\"global_role\":\"administrator\"")
                 .doesNotContain("argon2", "version");
         assertThat(admin.get("/api/v1/api-tokens").body()).isEqualTo("{\"api_tokens\":[]}");

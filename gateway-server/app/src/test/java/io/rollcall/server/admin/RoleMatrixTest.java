@@ -291,14 +291,14 @@ class RoleMatrixTest {
         if (method.equals("GET")) {
             try (Browser.Stream stream = caller.browser().events(path, headers)) {
                 boolean isEndless = stream.header("Content-Type").startsWith("text/event-stream");
-                return new Response(stream.status(), isEndless ? "" : stream.header("Location") + stream.awaitBody());
+                return new Response(stream.status(), isEndless ? "" : stream.header("Location") + " " + stream.awaitBody());
             }
         }
         HttpResponse<String> response = caller.isToken()
                 ? caller.browser().sendJson(method, path, body.replace('\'', '"'), headers)
                 : caller.browser().post(path, TeamSetup.fields(body, caller.secret()));
         return new Response(
-                response.statusCode(), response.headers().firstValue("Location").orElse("") + response.body());
+                response.statusCode(), response.headers().firstValue("Location").orElse("") + " " + response.body());
     }
 
     private String expand(String template) throws Exception {
