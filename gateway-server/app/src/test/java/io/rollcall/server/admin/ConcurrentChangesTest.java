@@ -106,7 +106,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
             Browser elsewhere = second.signedIn();
             assertThat(createToken(admin).statusCode()).isEqualTo(200);
             assertThat(addAnna(admin).statusCode()).isEqualTo(200);
-            assertThat(createToken(elsewhere).statusCode()).isEqualTo(409);
+            assertThat(createToken(elsewhere).body()).contains("a token named job already exists");
             assertThat(addAnna(elsewhere).statusCode()).isEqualTo(409);
         }
     }
@@ -117,8 +117,8 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
         createToken(admin);
         String account = version("/accounts/anna");
         String token = version("/api-tokens");
-        assertThat(post(admin, "/accounts/anna/remove", "version", account).statusCode())
-                .isEqualTo(303);
+        assertThat(post(admin, "/accounts/anna/remove", "version", account).body())
+                .contains("Removed anna");
         assertThat(post(admin, "/api-tokens/job/revoke", "version", token).statusCode())
                 .isEqualTo(303);
         assertThat(addAnna(admin).statusCode()).isEqualTo(200);

@@ -162,6 +162,7 @@ class TokenOwnersTest extends GatewayConsoleTest {
     }
 
     @Test
+    @Tag("e2e")
     void removingARoleOrAUser_listsWhatTheyCreated_andTheTokensOfTheirTeamsAndNamespaces() throws Exception {
         Browser anna = member("anna", "administrator", team("ml", "id1"));
         String central = fixture.createToken("central", "administrator");
@@ -191,7 +192,7 @@ class TokenOwnersTest extends GatewayConsoleTest {
     }
 
     @Test
-    @Tag("e2e")
+    @Tag("long")
     void i4_moreTokens_buyNoMoreActionsOrAuditRecords() throws Exception {
         Browser anna = member("anna", "administrator", team("ml", "id1"));
         call(personal(admin, "laptop"), "POST /namespaces", "{'name': 'ml-a'}");
