@@ -379,8 +379,8 @@ public final class AdminConsole implements AutoCloseable {
      */
     public void removeRoles(String namespace, List<RecordStore.Change> conditions) throws IOException {
         accounts.removeRoles(namespace, conditions);
-        // The sessions end first, because an OIDC user could otherwise still copy the role into a new token.
-        sessions.endAllIn(namespace, conditions);
+        // The sessions come first, because an OIDC user could otherwise still copy the role into a new token.
+        sessions.removeRoles(namespace, conditions);
         tokens.removeRoles(namespace, conditions);
     }
 

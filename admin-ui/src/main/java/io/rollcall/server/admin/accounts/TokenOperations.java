@@ -119,6 +119,9 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
             if (token.owner().type() == TokenOwner.Type.OIDC_USER
                     && !owner.equals(CallerNames.principal(viewer.name()))) {
                 signIns.endAllOf(owner, viewer.conditions());
+                for (ApiTokens.Listed other : tokens.list(it -> it.owner().name().equals(owner))) {
+                    tokens.remove(other.key(), viewer.conditions());
+                }
             }
             tokens.remove(found.key(), viewer.conditions());
             return name;

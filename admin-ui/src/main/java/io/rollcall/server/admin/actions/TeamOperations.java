@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.actions;
 
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import com.google.common.collect.Streams;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -71,6 +72,7 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
                 NamespaceName.GATEWAY,
                 (gateway, actor, reason) -> {
                     requireNoOidcRule(seen);
+requireNoWaitingRole(seen, gateway.enrollment());
                     gateway.teams().delete(actor, seen);
                 });
     }
@@ -86,6 +88,20 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
         }
     }
 
+    /** A role can name a namespace that does not exist, and would apply when the next team of this name creates it. */
+    private void requireNoWaitingRole(Team team, EnrollmentFacade namespaces) throws ChangeRefusedException {
+        String holders = roleHolders(team)
+                .filter(holder -> holder.namespace() != null && namespaces.record(holder.namespace()).isEmpty())
+                .map(holder -> holder.name() + " in " + holder.namespace())
+                .collect(Collectors.joining(", "));
+        if (!holders.isEmpty()) {
+            throw new ChangeRefusedException(
+                    "team_in_use",
+                    "these accounts or API tokens have a role under a name of the team " + team.name() + ": " + holders
+                            + "; first remove those roles, which would apply to the next team of that name");
+        }
+    }
+
     /**
      * Lists the roles in a team and under the names that it has reserved, without anybody's other roles. A
      * personal token has no roles beyond its owner's, and is omitted.
@@ -96,13 +112,16 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
         if (!viewer.access().allowsInTeam(Role.ADMINISTRATOR, team.id())) {
             return Optional.empty();
         }
-        return Optional.of(Streams.concat(
+        return Optional.of(roleHolders(team).toList());
+    }
+
+    private Stream<RoleHolder> roleHolders(Team team) {
+        return Streams.concat(
                         accounts.all().stream().flatMap(user -> roles("account", user.name(), user.access(), team)),
                         oidcGroups(team),
                         tokens.all().stream()
                                 .filter(token -> !token.owner().isPerson())
-                                .flatMap(token -> roles("api_token", token.userName(), token.access(), team)))
-                .toList());
+                                .flatMap(token -> roles("api_token", token.userName(), token.access(), team)));
     }
 
     private static Stream<RoleHolder> roles(String kind, String name, RoleBindings access, Team team) {

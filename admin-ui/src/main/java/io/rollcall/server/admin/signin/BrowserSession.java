@@ -73,6 +73,10 @@ public record BrowserSession(
         return ctx.attribute(ATTRIBUTE) != null;
     }
 
+    BrowserSession withoutRoleIn(String namespace) {
+        return new BrowserSession(id, user, csrf, access.without(namespace), version, isPasswordDue, oidc);
+    }
+
     void attachTo(Context ctx) {
         ctx.attribute(ATTRIBUTE, this);
     }

@@ -176,7 +176,12 @@ public final class Sessions implements SignIns {
      * the user's account changes. An OIDC user's session also becomes invalid when the OIDC settings change.
      */
     boolean isValid(BrowserSession session) {
-        return sessions.get(session.id()).filter(this::isValid).isPresent();
+        return sessions.get(session.id()).filter(stored -> isValidFor(stored, session)).isPresent();
+    }
+
+    /** An open stream or request must not keep a role that its session has lost. */
+    private boolean isValidFor(StoredSession stored, BrowserSession seen) {
+        return isValid(stored) && stored.session().access().equals(seen.access());
     }
 
     /** Ends a session, even if a concurrent request updates the session's last-use time. */
@@ -188,18 +193,21 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Ends the sessions that have a role in a deleted namespace. An OIDC user keeps the roles from the sign-in, and so
-     * has to sign in again with the current groups.
+     * Removes every session's role in a deleted namespace. An OIDC user receives that role again at each sign-in, so
+     * ending the session would let a team sign the user out repeatedly, by creating and deleting the name.
      */
-    public void endAllIn(String namespace, List<Change> conditions) throws IOException {
-        sessions.removeAll(stored -> stored.session().access().hasRoleIn(namespace), conditions);
+    public void removeRoles(String namespace, List<Change> conditions) throws IOException {
+        for (StoredSession stored : sessions.matching(it -> it.session().access().hasRoleIn(namespace)).values()) {
+            BrowserSession reduced = stored.session().withoutRoleIn(namespace);
+            sessions.replace(reduced.id(), stored, new StoredSession(reduced, stored.began(), stored.used()), conditions);
+        }
     }
 
     @Override
     public SignIn of(Context ctx) {
         BrowserSession session = BrowserSession.of(ctx);
         StoredSession stored = sessions.get(session.id()).orElseThrow(Sessions::ended);
-        Change exists = sessions.condition(session.id(), this::isValid);
+        Change exists = sessions.condition(session.id(), latest -> isValidFor(latest, session));
         if (session.hasPassword()) {
             Account account = accounts.find(session.user()).orElseThrow(Sessions::ended);
             return new SignIn(TokenOwner.of(account), RoleBindings.NONE, Optional.empty(), exists);

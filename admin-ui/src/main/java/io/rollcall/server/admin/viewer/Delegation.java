@@ -33,7 +33,7 @@ public record Delegation(@Nullable Team team, String hint) {
      * The only fields that a team may set. Quotas divide the gateway's capacity, and external trust and Kubernetes rules
      * make the gateway fetch URLs and accept other issuers. A new field stays central until it is added here.
      */
-    private static final Set<String> TEAM_FIELDS = Set.of(
+    static final Set<String> TEAM_FIELDS = Set.of(
             Setting.HEARTBEAT_INTERVAL.name(),
             Setting.NODE_TIMEOUT.name(),
             Setting.BOOTSTRAP_POLICY.name(),

@@ -207,7 +207,7 @@ public final class EnrollmentFacade {
      * gateway's capacity, or their trust, because the gateway fetches the URL in a Kubernetes rule.
      */
     public static String scope(NamespaceRecord namespace, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
-        return issuing != null || Setting.quotas().stream().anyMatch(changes::has)
+        return issuing != null || !Delegation.TEAM_FIELDS.containsAll(changes.values().keySet())
                 ? NamespaceName.GATEWAY
                 : namespace.name();
     }

@@ -217,7 +217,10 @@ class OidcSignInTest {
         assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
 
         token = personalToken(user);
+        String spare = GatewayFixture.issue(user, "/api-tokens/personal", Map.of("token", "spare", "lifetime", "1d"), "viewer");
+        assertThat(namespacesOf(spare).statusCode()).isEqualTo(200);
         fixture.submit("/api-tokens/laptop/revoke", Map.of("owner", "oidc/4711"));
+        assertThat(namespacesOf(spare).statusCode()).isEqualTo(401);
         assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
         assertThat(user.get("/api-tokens").statusCode())
                 .as("the session could replace the token")
@@ -249,14 +252,15 @@ class OidcSignInTest {
     }
 
     @Test
-    void i1_deletingANamespace_endsOnlyTheSessionsThatHaveARoleInIt() throws Exception {
+    void i1_deletingANamespace_removesOnlyThatRoleFromASession() throws Exception {
         provider.groups = List.of("developers");
         Browser anna = fixture.newBrowser();
         signIn(anna);
         fixture.console.removeRoles("gamma", List.of());
-        assertThat(anna.get("/account").statusCode()).isEqualTo(200);
+        assertThat(anna.get("/namespaces/alpha").statusCode()).isEqualTo(200);
         fixture.console.removeRoles("alpha", List.of());
-        assertThat(anna.get("/account").statusCode()).isEqualTo(303);
+        assertThat(anna.get("/namespaces/alpha").statusCode()).isEqualTo(404);
+        assertThat(anna.get("/namespaces/beta").statusCode()).isEqualTo(200);
     }
 
     @Test

@@ -127,6 +127,9 @@ class TeamsIT {
                     .containsPattern("ml-db +team/ml\\S+administrator");
             assertThat(operator.ok("team show ml --deleted ml-x").out()).doesNotContain("api_token", "ml-db");
             assertThat(central(gateway).ok("GET /teams/ml").get("deletions")).hasSize(1);
+            central(gateway).ok("POST /accounts", "{'user': 'bob', 'role': 'viewer', 'namespaces': ['shop-next']}");
+            admin.assertFails("team delete shop --yes", 1, "bob in shop-next");
+            central(gateway).ok("DELETE /accounts/bob");
             admin.ok("team delete shop --yes");
         }
     }
