@@ -100,21 +100,21 @@ class TeamsIT {
             team.ok("namespace configure ml-db --credential-lifetime 2h");
             team.ok(apply("ml-ci", "managed: true, discovery-credentials: certificate"));
             for (String command : List.of("create ml-x", "configure ml-db")) {
-                team.assertFails("namespace " + command + " --set quota-nodes=9", 4, "cannot set quota-nodes");
-                team.assertFails("namespace " + command + " --kubernetes " + RULE, 4, "cannot set kubernetes");
-                operator.assertFails("namespace " + command + " --credential-lifetime 3h", 4, "administrator role");
+                team.assertFails("namespace " + command + " --set quota-nodes=9", 1, "cannot set quota-nodes");
+                team.assertFails("namespace " + command + " --kubernetes " + RULE, 1, "cannot set kubernetes");
+                operator.assertFails("namespace " + command + " --credential-lifetime 3h", 1, "administrator role");
             }
             for (String option : List.of("", " --dry-run")) {
-                team.assertFails(apply("ml-old", "managed: true, quotas: {nodes: default}") + option, 4, "quota-nodes");
-                team.assertFails(apply("ml-x", trust) + option, 4, "cannot set trust-bundle");
-                team.assertFails(apply("shop-x", "managed: true") + option, 4, "start with ml-");
+                team.assertFails(apply("ml-old", "managed: true, quotas: {nodes: default}") + option, 1, "quota-nodes");
+                team.assertFails(apply("ml-x", trust) + option, 1, "cannot set trust-bundle");
+                team.assertFails(apply("shop-x", "managed: true") + option, 1, "start with ml-");
                 team.assertFails(apply("ml-x", "managed: true") + option, 1, "maximum number of namespaces");
             }
             for (String name : List.of("ml", "mlx-a", "shop-a", "alpha")) {
-                team.assertFails("namespace create " + name, 4, "start with ml-");
+                team.assertFails("namespace create " + name, 1, "start with ml-");
             }
-            team.assertFails("namespace delete ml-pki --yes", 4, "external CA");
-            team.assertFails("team configure ml --max-namespaces 9", 4, "manage teams");
+            team.assertFails("namespace delete ml-pki --yes", 1, "external CA");
+            team.assertFails("team configure ml --max-namespaces 9", 1, "manage teams");
             team.assertFails("team show shop", 5, "Team not found");
             admin.assertFails("team delete ml --yes", 1, "ml-ci, ml-db, ml-old, ml-pki");
 
