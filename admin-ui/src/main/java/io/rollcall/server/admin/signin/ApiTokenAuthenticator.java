@@ -58,6 +58,7 @@ public final class ApiTokenAuthenticator {
             }
             new Viewer(
                             token.userName(),
+                            token.owner().isGateway() ? null : token.createdBy(),
                             facades.forRoles(token.access()),
                             // Any change of the token's roles must close its event streams.
                             () -> tokens.find(secret).equals(found),

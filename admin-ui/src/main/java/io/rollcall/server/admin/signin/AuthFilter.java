@@ -103,6 +103,7 @@ public record AuthFilter(
             new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
             new Viewer(
                             session.user(),
+                            null,
                             facades.forRoles(session.access()),
                             () -> sessions.isValid(session),
                             sessions.conditions(session))

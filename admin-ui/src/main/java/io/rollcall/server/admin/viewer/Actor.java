@@ -4,6 +4,7 @@ import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.state.Administrator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The console user or API client that requests a change.
@@ -12,9 +13,14 @@ import java.util.List;
  * @param address the IP address of the user's browser or program
  * @param conditions the conditions for every write to the {@link RecordStore} on this user's behalf. They fail if
  *     the user's account or API token is changed or removed while the request is in progress.
+ * @param tokenCreator see {@link Administrator#tokenCreator}
  */
-public record Actor(String user, String address, List<Change> conditions) {
+public record Actor(String user, String address, List<Change> conditions, @Nullable String tokenCreator) {
+    public Actor(String user, String address, List<Change> conditions) {
+        this(user, address, conditions, null);
+    }
+
     Administrator administrator() {
-        return new Administrator(user, conditions);
+        return new Administrator(user, conditions, tokenCreator);
     }
 }

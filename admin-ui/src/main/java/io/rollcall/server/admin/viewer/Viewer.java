@@ -12,6 +12,7 @@ import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The authenticated caller: a signed-in user, or a program with an API token. Page handlers read the gateway's state
@@ -26,8 +27,14 @@ import java.util.function.BooleanSupplier;
  * @param isValid returns whether the session or API token is still valid; the viewer's event streams are closed once
  *     this supplier returns false
  * @param conditions see {@link Actor#conditions}
+ * @param tokenCreator see {@link Actor#tokenCreator}
  */
-public record Viewer(String name, AdminFacade facade, BooleanSupplier isValid, List<Change> conditions) {
+public record Viewer(
+        String name,
+        @Nullable String tokenCreator,
+        AdminFacade facade,
+        BooleanSupplier isValid,
+        List<Change> conditions) {
 
     private static final String ATTRIBUTE = "rollcall.viewer";
 
@@ -50,7 +57,7 @@ public record Viewer(String name, AdminFacade facade, BooleanSupplier isValid, L
     /** Returns the user or API client that requests a change. */
     public static Actor actor(Context ctx) {
         Viewer viewer = of(ctx);
-        return new Actor(viewer.name(), ctx.req().getRemoteAddr(), viewer.conditions());
+        return new Actor(viewer.name(), ctx.req().getRemoteAddr(), viewer.conditions(), viewer.tokenCreator());
     }
 
     /** See {@link AdminFacade#access}. Use these roles for checks, and never store them. */
@@ -60,7 +67,7 @@ public record Viewer(String name, AdminFacade facade, BooleanSupplier isValid, L
 
     /** See {@link AdminFacade#refreshed}. */
     public Viewer refreshed() {
-        return new Viewer(name, facade.refreshed(), isValid, conditions);
+        return new Viewer(name, tokenCreator, facade.refreshed(), isValid, conditions);
     }
 
     /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */

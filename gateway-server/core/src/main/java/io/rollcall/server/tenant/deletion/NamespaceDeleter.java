@@ -128,7 +128,7 @@ public final class NamespaceDeleter {
         Administrator whileAbsent = by.requiring(Change.check(Kind.NAMESPACE, name.value(), null));
         namespaces.teams().removeNamespace(name.value(), (team, changes) -> {
             NamespaceDeletion deletion =
-                    NamespaceDeletion.started(name.value(), team, by.name(), clock.instant(), previous);
+                    NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
             deletions.replace(previous, deletion, whileAbsent.and(changes));
         });
     }
@@ -146,7 +146,7 @@ public final class NamespaceDeleter {
             throws IOException {
         NamespaceName name = new NamespaceName(namespace.name());
         NamespaceDeletion deletion =
-                NamespaceDeletion.started(name.value(), namespace.team(), by.name(), clock.instant(), previous);
+                NamespaceDeletion.started(name.value(), namespace.team(), by, clock.instant(), previous);
         namespaces.remove(namespace, by.and(List.of(deletions.change(name, previous, deletion))));
         deletions.refresh(name);
     }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * learns of it. This record is stored as JSON, so renaming a component changes the stored format.
  *
  * @param team the ID of the team that owned the namespace, or null
+ * @param tokenCreator see {@link Administrator#tokenCreator}
  * @param earlier the latest deletion of this name in that team by each other user. Without these, a user could hide a
  *     deletion by creating the name again, and letting the gateway delete it as idle.
  * @param completion null while the namespace's data may still exist
@@ -18,6 +19,7 @@ public record NamespaceDeletion(
         String namespace,
         @Nullable String team,
         String by,
+        @Nullable String tokenCreator,
         Instant startedAt,
         List<Entry> earlier,
         @Nullable Completion completion) {
@@ -25,23 +27,33 @@ public record NamespaceDeletion(
     private static final int MAX_EARLIER = 9;
 
     /** What a team sees of a deletion. */
-    public record Entry(String namespace, String by, Instant at) {}
+    public record Entry(String namespace, String by, @Nullable String tokenCreator, Instant at) {
+        /** A token counts as its creator, who could otherwise displace all entries by using many tokens. */
+        private String user() {
+            return tokenCreator == null ? by : tokenCreator;
+        }
+    }
 
     /** @param previous the record that the result replaces */
     public static NamespaceDeletion started(
-            String namespace, @Nullable String team, String by, Instant now, @Nullable NamespaceDeletion previous) {
+            String namespace,
+            @Nullable String team,
+            Administrator by,
+            Instant now,
+            @Nullable NamespaceDeletion previous) {
+        Entry latest = new Entry(namespace, by.name(), by.tokenCreator(), now);
         Stream<Entry> inherited = previous == null || team == null ? Stream.empty() : previous.entriesOf(team);
         List<Entry> earlier = inherited
-                .filter(entry -> !entry.by().equals(by))
+                .filter(entry -> !entry.user().equals(latest.user()))
                 .limit(MAX_EARLIER)
                 .toList();
-        return new NamespaceDeletion(namespace, team, by, now, earlier, null);
+        return new NamespaceDeletion(namespace, team, by.name(), by.tokenCreator(), now, earlier, null);
     }
 
     /** Returns the deletions of this name that the team may see, newest first. */
     public Stream<Entry> entriesOf(String teamId) {
         return teamId.equals(team)
-                ? Stream.concat(Stream.of(new Entry(namespace, by, startedAt)), earlier.stream())
+                ? Stream.concat(Stream.of(new Entry(namespace, by, tokenCreator, startedAt)), earlier.stream())
                 : Stream.empty();
     }
 
@@ -61,6 +73,6 @@ public record NamespaceDeletion(
     }
 
     public NamespaceDeletion with(Completion completed) {
-        return new NamespaceDeletion(namespace, team, by, startedAt, earlier, completed);
+        return new NamespaceDeletion(namespace, team, by, tokenCreator, startedAt, earlier, completed);
     }
 }

@@ -115,11 +115,11 @@ class TeamsTest {
 
     @Test
     void reusingAName_neitherHidesADeletion_norShowsItToAnotherTeam() {
-        NamespaceDeletion record = NamespaceDeletion.started("ml-a", "old", "anna", Instant.EPOCH, null);
+        NamespaceDeletion record = NamespaceDeletion.started("ml-a", "old", new Administrator("anna", List.of()), Instant.EPOCH, null);
         for (int i = 0; i < 20; i++) {
-            record = NamespaceDeletion.started("ml-a", "old", "job", Instant.EPOCH, record);
+            record = NamespaceDeletion.started("ml-a", "old", new Administrator("job", List.of()), Instant.EPOCH, record);
         }
-        NamespaceDeletion next = NamespaceDeletion.started("ml-a", "new", "bob", Instant.EPOCH, record);
+        NamespaceDeletion next = NamespaceDeletion.started("ml-a", "new", new Administrator("bob", List.of()), Instant.EPOCH, record);
 
         assertThat(record.entriesOf("old")).map(NamespaceDeletion.Entry::by).containsExactly("job", "anna");
         assertThat(record.entriesOf("new")).isEmpty();
@@ -171,5 +171,19 @@ class TeamsTest {
                 new StoredTrust(Map.of(), Map.of(ExternalTrust.CRL, new StoredTrust.Content(crl, List.of())));
         NamespaceRecord record = new NamespaceRecord(name, "id", null, source, NamespaceSettings.NONE, null, trust);
         gateway.putIfRoom(gateway.find(name).orElse(null), record, Map.of(), conditions);
+    }
+
+    @Test
+    void theTokensOfOneUser_displaceNoOtherUsersDeletion_andNameTheirCreator() {
+        Administrator first = new Administrator("team/ml#ci", List.of(), "bob");
+        NamespaceDeletion record = NamespaceDeletion.started("ml-db", "ml", first, Instant.EPOCH, null);
+        for (int i = 0; i < 20; i++) {
+            Administrator token = new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "anna");
+            record = NamespaceDeletion.started("ml-db", "ml", token, Instant.EPOCH, record);
+        }
+
+        assertThat(record.entriesOf("ml"))
+                .map(NamespaceDeletion.Entry::tokenCreator)
+                .containsExactly("anna", "bob");
     }
 }
