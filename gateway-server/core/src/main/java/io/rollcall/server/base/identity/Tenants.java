@@ -10,38 +10,37 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tenants {
     /** Includes deleted namespaces, because their connections and audit records outlast them. */
-    private final Map<String, Membership> teams = new ConcurrentHashMap<>();
+    private final Map<String, Membership> memberships = new ConcurrentHashMap<>();
 
-    private record Membership(Tenant team, boolean isDeleted) {}
+    private record Membership(Tenant tenant, boolean isDeleted) {}
 
     public Tenant of(NamespaceName namespace) {
         return of(namespace.value());
     }
 
     public Tenant of(String namespace) {
-        Membership membership = teams.get(namespace);
-        return membership == null ? Tenant.single(namespace) : membership.team();
+        Membership membership = memberships.get(namespace);
+        return membership == null ? Tenant.single(namespace) : membership.tenant();
     }
 
-    /** Returns whether the name last belonged to a team's namespace that no longer exists. */
-    public boolean isDeletedFromTeam(String namespace) {
-        Membership membership = teams.get(namespace);
+    /** Returns whether the name last belonged to a namespace that no longer exists. */
+    public boolean isDeleted(String namespace) {
+        Membership membership = memberships.get(namespace);
         return membership != null && membership.isDeleted();
     }
 
     /** Records an existing namespace with its team's ID, or with null if it has no team. */
     public void put(String namespace, @Nullable String teamId) {
         if (teamId == null) {
-            teams.remove(namespace);
+            memberships.remove(namespace);
         } else {
-            teams.put(namespace, new Membership(Tenant.team(teamId), false));
+            memberships.put(namespace, new Membership(Tenant.team(teamId), false));
         }
     }
 
     /** Like {@link #put}, for a namespace that has been deleted. */
     public void putDeleted(String namespace, @Nullable String teamId) {
-        if (teamId != null) {
-            teams.put(namespace, new Membership(Tenant.team(teamId), true));
-        }
+        Tenant tenant = teamId == null ? Tenant.single(namespace) : Tenant.team(teamId);
+        memberships.put(namespace, new Membership(tenant, true));
     }
 }

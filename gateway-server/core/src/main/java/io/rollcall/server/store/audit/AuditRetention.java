@@ -112,10 +112,7 @@ final class AuditRetention {
     private void deleteExpired() throws IOException {
         Instant limit = clock.instant().minus(settings.retention());
         for (Chain chain : reader.chains().values()) {
-            Optional<Chain> remaining = Optional.of(chain);
-            while (remaining.isPresent()) {
-                remaining = deleteBatch(remaining.get(), "age", limit, Long.MAX_VALUE);
-            }
+            deleteOldest(chain, "age", limit, Long.MAX_VALUE);
         }
     }
 
@@ -128,19 +125,33 @@ final class AuditRetention {
         return (long) (settings.maxBytes() / overhead);
     }
 
+    /** May need several passes over the chains, because each deletion adds a record. */
     private void shrinkTo(long target) throws IOException {
         for (boolean hasDeleted = true; hasDeleted; ) {
             hasDeleted = false;
             Collection<Chain> chains = reader.chains().values();
             long excess = Chain.totalBytes(chains) - target;
             for (Excess over : excess > 0 ? shares.exceeded(chains, target) : List.<Excess>of()) {
-                if (deleteBatch(over.chain(), "size", null, Math.min(excess, over.bytes()))
-                        .isPresent()) {
-                    hasDeleted = true;
-                    break;
-                }
+                long freed = deleteOldest(over.chain(), "size", null, Math.min(excess, over.bytes()));
+                excess -= freed;
+                hasDeleted |= freed > 0;
             }
         }
+    }
+
+    /** Repeats {@link #deleteBatch} until it has freed enough or finds nothing, and returns the freed bytes. */
+    private long deleteOldest(Chain chain, String reason, @Nullable Instant before, long wantedBytes)
+            throws IOException {
+        long freed = 0;
+        // Every deleted name leaves an emptied chain, so these must not cost a query each.
+        Optional<Chain> remaining = chain.isEmptied() ? Optional.empty() : Optional.of(chain);
+        while (remaining.isPresent() && freed < wantedBytes) {
+            remaining = deleteBatch(remaining.get(), reason, before, wantedBytes - freed);
+            if (remaining.isPresent()) {
+                freed = Math.max(0, chain.bytes() - remaining.get().bytes());
+            }
+        }
+        return freed;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.audit;
 
+import io.rollcall.server.base.identity.Tenant;
 import io.rollcall.server.base.identity.Tenants;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,18 +14,23 @@ import java.util.stream.Stream;
 /**
  * Divides the audit log's space equally among the tenants, and a team's share equally among its namespaces (I4). All
  * deleted namespaces of a team count as one, so that throwaway clusters do not displace the records of lasting ones.
- * Each may also use space that others leave unused. A chain loses no records while it, or its team, is within its share.
+ * For the same reason, all deleted namespaces without a team count as one tenant.
+ *
+ * <p>Each may also use space that others leave unused. A chain loses no records while it, or its team, is within its
+ * share.
  */
 final class AuditShares {
     /** Checkpoints grow with the number of chains, so their share is this fixed fraction of the size limit. */
     private static final double CHECKPOINT_SHARE = 0.1;
 
+    private static final Tenant DELETED = Tenant.single("(deleted)");
+
     private final Tenants tenants;
 
     /**
-     * The number of bytes that a chain may lose.
+     * The number of bytes that a chain may lose. It is 0 if larger chains already cover the excess of its team.
      *
-     * @param isDeleted whether the chain is that of a team's deleted namespace
+     * @param isDeleted whether the chain is that of a deleted namespace
      */
     record Excess(Chain chain, long bytes, boolean isDeleted) {}
 
@@ -43,26 +49,42 @@ final class AuditShares {
         long checkpointShare = Math.min(Chain.totalBytes(checkpoints), (long) (budget * CHECKPOINT_SHARE));
         return Stream.concat(
                         divide(new Group(checkpoints, checkpointShare, Long.MAX_VALUE), name -> name),
-                        divide(new Group(others, budget - checkpointShare, Long.MAX_VALUE), tenants::of))
+                        divide(new Group(others, budget - checkpointShare, Long.MAX_VALUE), this::tenantOf))
                 .sorted(Comparator.comparingLong(Group::excess).reversed())
-                .flatMap(tenant -> divide(tenant, name -> tenants.isDeletedFromTeam(name) ? "" : name))
+                .flatMap(tenant -> divide(tenant, name -> tenants.isDeleted(name) ? "" : name))
                 .flatMap(namespaces -> divide(namespaces, name -> name))
                 .map(single -> {
                     Chain chain = single.chains().get(0);
-                    return new Excess(chain, single.excess(), tenants.isDeletedFromTeam(chain.name()));
+                    return new Excess(chain, single.excess(), tenants.isDeleted(chain.name()));
                 })
                 .toList();
     }
 
-    /** Splits a group by a key of the chains' names, and returns the parts above an equal share, the largest first. */
+    private Tenant tenantOf(String chain) {
+        Tenant tenant = tenants.of(chain);
+        return !tenant.isTeam() && tenants.isDeleted(chain) ? DELETED : tenant;
+    }
+
+    /**
+     * Splits a group by a key of the chains' names, and returns the parts above an equal share, the largest first.
+     * Together, they may lose no more than the group's excess.
+     */
     private static Stream<Group> divide(Group whole, Function<String, Object> key) {
         Map<Object, List<Chain>> parts =
                 whole.chains().stream().collect(Collectors.groupingBy(chain -> key.apply(chain.name())));
         long share = whole.share() / Math.max(1, parts.size());
-        return parts.values().stream()
+        List<Group> overShare = parts.values().stream()
                 .map(part -> new Group(part, share, Chain.totalBytes(part) - share))
                 .filter(part -> part.excess() > 0)
                 .sorted(Comparator.comparingLong(Group::excess).reversed())
-                .map(part -> new Group(part.chains(), share, Math.min(part.excess(), whole.excess())));
+                .toList();
+        Stream.Builder<Group> limited = Stream.builder();
+        long remaining = whole.excess();
+        for (Group part : overShare) {
+            long excess = Math.min(part.excess(), remaining);
+            limited.add(new Group(part.chains(), share, excess));
+            remaining -= excess;
+        }
+        return limited.build();
     }
 }

@@ -47,6 +47,11 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
         return chains.stream().mapToLong(Chain::bytes).sum();
     }
 
+    /** Returns whether retention has left only the record of its own deletion. */
+    boolean isEmptied() {
+        return deletedSeq > 0 && head.seq() == deletedSeq + 1;
+    }
+
     Chain afterAppending(String record) {
         ChainHead next = new ChainHead(head.seq() + 1, AuditRecord.hashOf(record));
         return new Chain(name, next, deletedSeq, bytes + record.length());

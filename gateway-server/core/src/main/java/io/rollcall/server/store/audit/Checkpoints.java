@@ -3,6 +3,7 @@ package io.rollcall.server.store.audit;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditTables.Position;
 import java.io.IOException;
@@ -111,6 +112,7 @@ final class Checkpoints {
 
         Map<String, String> problems = new TreeMap<>();
         for (Map.Entry<String, ChainHead> entry : expected) {
+            ThreadHeartbeat.reportProgress();
             String name = entry.getKey();
             long seq = entry.getValue().seq();
             if (seq > chains.getOrDefault(name, Chain.empty(name)).deletedSeq()
