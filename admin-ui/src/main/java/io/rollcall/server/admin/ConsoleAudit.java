@@ -36,8 +36,9 @@ public record ConsoleAudit(Audit audit, Clock clock) {
      *     namespaces.
      * @param node the id of the node that the action affects, or an empty string if there is none
      * @param details a description of what the action changes; may be empty
+     * @param team the ID of the team whose share of the log holds the record if it has no namespace, or null
      */
-    public record UserAction(String name, String namespace, String node, String details) {
+    public record UserAction(String name, String namespace, String node, String details, @Nullable String team) {
         /** A change of the user's own password. */
         public static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
 
@@ -49,6 +50,14 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         /** Creates an action that affects no particular node. */
         public UserAction(String name, String namespace, String details) {
             this(name, namespace, "", details);
+        }
+
+        public UserAction(String name, String namespace, String node, String details) {
+            this(name, namespace, node, details, null);
+        }
+
+        public UserAction chargedTo(@Nullable String teamId) {
+            return new UserAction(name, namespace, node, details, teamId);
         }
     }
 
@@ -125,10 +134,14 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         }
     }
 
-    /** Only permitted actions go to the chain of account changes, because any user can cause a refusal. */
+    /** Only permitted actions go to the chains of accounts and teams, because any user can cause a refusal. */
     private AuditEvent permitted(String user, String address, UserAction action) {
         AuditEvent event = event(user, address, action);
-        return AccountChange.includes(action.name()) ? event.inAccounts() : event;
+        if (AccountChange.includes(action.name())) {
+            return event.inAccounts();
+        }
+        String team = action.team();
+        return team == null || namespace(action) != null ? event : event.inTeam(team);
     }
 
     private void enqueueAccepted(String user, AuditEvent event) {

@@ -19,7 +19,10 @@ import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.Team;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -71,7 +74,8 @@ public final class AuditedActions {
         if (team != null) { // Each deleted name leaves a record, so more users must not give a team a higher rate.
             limitRate(ctx, viewer.name(), recorded(viewer, operation, reason), "team " + team.id(), "your team has");
         }
-        return execute(ctx, recorded(viewer, operation, reason), () -> {
+        UserAction charged = recorded(viewer, operation, reason).chargedTo(team == null ? mainTeam(viewer) : team.id());
+        return execute(ctx, viewer.name(), charged, () -> {
             // Writing the audit record can be slow, and changes to the registry ignore the actor's conditions.
             if (!viewer.isValid().getAsBoolean()) {
                 throw new WriteConflictException();
@@ -133,7 +137,19 @@ public final class AuditedActions {
 
     /** Records and executes an action on behalf of the user who sent the request. */
     public <T, E extends Exception> T execute(Context ctx, UserAction userAction, Action<T, E> action) throws E {
-        return execute(ctx, Viewer.of(ctx).name(), userAction, action);
+        Viewer viewer = Viewer.of(ctx);
+        return execute(ctx, viewer.name(), userAction.chargedTo(mainTeam(viewer)), action);
+    }
+
+    /** Returns the ID of the team in which the user has the highest role, or null if the user acts for no team. */
+    private static @Nullable String mainTeam(Viewer viewer) {
+        if (viewer.access().canManageAccounts()) {
+            return null;
+        }
+        return viewer.access().teams().entrySet().stream()
+                .max(Comparator.comparing(team -> team.getValue().role()))
+                .map(Map.Entry::getKey)
+                .orElse(null);
     }
 
     /**

@@ -136,4 +136,25 @@ class TeamPagesTest {
         fixture.advanceTime(Duration.ofMinutes(10));
         submit(303, users.get(0), "/create-namespace", "name=busy-a&lifetime=1h");
     }
+
+    @Test
+    void i4_aTeamsActions_stayInItsOwnAuditChains_andADeletionNamesTheTokensCreator() throws IOException {
+        submit(303, admin, "/teams", "name=web&max_namespaces=1");
+        Browser wanda = administratorOf("web", "wanda");
+        String token = GatewayFixture.secret(
+                TeamSetup.submit(wanda, "/api-tokens/team", "token=ci&role=administrator&teams=web"));
+        TeamSetup.personalToken(wanda);
+        submit(303, wanda, "/create-namespace", "name=web-a&lifetime=1h");
+        submit(409, wanda, "/create-namespace", "name=web-b&lifetime=1h");
+        wanda.sendJson(
+                "DELETE", "/api/v1/namespaces/web-a", "{\"confirm\": \"web-a\"}", "Authorization", "Bearer " + token);
+
+        assertThat(wanda.get("/teams/web").body()).contains("team/web#ci, a token created by wanda");
+        assertThat(fixture.audit.records())
+                .filteredOn(record -> record.path("caller").asText().equals("console/wanda")
+                        && record.path("method").asText().startsWith("create-"))
+                .hasSize(5)
+                .allMatch(record -> record.path("chain").asText().startsWith("_team-"));
+        assertThat(admin.get("/events").body()).contains("web-b");
+    }
 }

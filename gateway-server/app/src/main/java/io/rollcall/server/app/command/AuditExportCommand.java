@@ -35,7 +35,7 @@ final class AuditExportCommand extends Subcommand {
     @Option(
             names = "--namespace",
             paramLabel = "NAME",
-            description = "Prints only the records of this namespace, or of the chain _gateway, _accounts or"
+            description = "Prints only the records of this namespace, or of the chain _gateway, _team-ID, _accounts or"
                     + " _checkpoints.")
     private String chain = "";
 

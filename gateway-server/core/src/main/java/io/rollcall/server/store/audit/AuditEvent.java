@@ -137,6 +137,11 @@ public final class AuditEvent {
         return inChain(Chain.ACCOUNTS);
     }
 
+    /** Assigns the event to a chain that counts toward a team's share of the log (I4). The team cannot see it. */
+    public AuditEvent inTeam(String teamId) {
+        return inChain(Chain.TEAM_PREFIX + teamId);
+    }
+
     AuditEvent inChain(String name) {
         chain = name;
         return this;

@@ -61,6 +61,9 @@ final class AuditShares {
     }
 
     private Tenant tenantOf(String chain) {
+        if (chain.startsWith(Chain.TEAM_PREFIX)) {
+            return Tenant.team(chain.substring(Chain.TEAM_PREFIX.length()));
+        }
         Tenant tenant = tenants.of(chain);
         return !tenant.isTeam() && tenants.isDeleted(chain) ? DELETED : tenant;
     }

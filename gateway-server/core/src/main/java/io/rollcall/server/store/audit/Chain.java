@@ -23,6 +23,9 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
     /** The chain of checkpoints, each of which lists the heads of all other chains. */
     static final String CHECKPOINTS = "_checkpoints";
 
+    /** Followed by a team's ID, this names the chain of its users' actions that belong to no namespace. */
+    static final String TEAM_PREFIX = "_team-";
+
     /** The chain of all other records that belong to no namespace. */
     static final String GATEWAY = "_gateway";
 

@@ -37,4 +37,13 @@ class AuditSharesTest {
 
         assertThat(shares.exceeded(chains, 900)).map(Excess::bytes).containsExactly(100L, 0L);
     }
+
+    @Test
+    void i4_aTeamsOwnChain_countsTowardItsShare() {
+        add(Chain.GATEWAY, 500);
+        add(Chain.TEAM_PREFIX + "ml", 400);
+        tenants.put(add("ml-db", 200), "ml");
+
+        assertThat(shares.exceeded(chains, 1_000)).containsExactly(new Excess(chains.get(1), 100, false));
+    }
 }
