@@ -230,7 +230,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         .collect(Collectors.toMap(NamespaceRecord::name, NamespaceRecord::id)),
                 ticker);
         Function<RoleBindings, Supplier<String>> permitted =
-                access -> access.canViewAll() ? all : () -> series.scrape(access::canView);
+                access -> access.canViewAll() ? series::scrapeAll : () -> series.scrape(access::canView);
         ScrapeToken token = metricsToken.isPresent()
                 ? metricsToken.get().scrapeToken()
                 : ScrapeToken.open(config.get(Setting.DATA_DIR), store, new SecureRandom());

@@ -30,7 +30,7 @@ public final class NamespaceSeries {
     private final Ticker ticker;
     private @Nullable Snapshot latest; // guarded by this
 
-    private record Snapshot(Map<String, String> namespaceIds, List<Family> families, long takenAt) {}
+    private record Snapshot(Map<String, String> namespaceIds, String text, List<Family> families, long takenAt) {}
 
     /** A metric's comment lines, and the lines of its series by namespace. */
     private record Family(StringBuilder header, Map<String, String> series) {}
@@ -66,9 +66,16 @@ public final class NamespaceSeries {
         return text.toString();
     }
 
+    /** Returns all metrics, for a user who has a role in all namespaces. */
+    public String scrapeAll() {
+        return snapshot().text();
+    }
+
     private synchronized Snapshot snapshot() {
         if (latest == null || ticker.read() - latest.takenAt() >= MAX_AGE.toNanos()) {
-            latest = new Snapshot(namespaceIds.get(), parse(metrics.get()), ticker.read());
+            Map<String, String> ids = namespaceIds.get();
+            String text = metrics.get();
+            latest = new Snapshot(ids, text, parse(text), ticker.read());
         }
         return latest;
     }

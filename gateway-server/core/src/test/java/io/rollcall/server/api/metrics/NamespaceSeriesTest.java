@@ -57,6 +57,7 @@ class NamespaceSeriesTest {
     void i4_allUsers_shareOneCollectionPerSecond() {
         series.scrape("ml-a"::equals);
         series.scrape("ml-ab"::equals);
+        assertThat(series.scrapeAll()).isEqualTo(ALL);
         assertThat(collections).isOne();
         ticker.advance(NamespaceSeries.MAX_AGE);
         series.scrape("ml-a"::equals);
