@@ -116,8 +116,9 @@ final class TeamCommand {
                             row.path("namespace").asText("(all of the team)")));
             printSection(
                     shown.path("deletions"),
-                    List.of("DELETED", "BY", "AT"),
-                    row -> List.of(text(row, "namespace"), text(row, "by"), time(row, "at")));
+                    List.of("DELETED", "BY", "TOKEN CREATOR", "AT"),
+                    row -> List.of(
+                            text(row, "namespace"), text(row, "by"), text(row, "token_creator"), time(row, "at")));
         }
 
         private void printSection(JsonNode rows, List<String> header, Function<JsonNode, List<String>> row) {

@@ -1154,10 +1154,11 @@ components:
         namespace: {type: [string, "null"], description: Null for a role in the whole team.}
     DeletedNamespace:
       type: object
-      required: [namespace, by, at]
+      required: [namespace, by, token_creator, at]
       properties:
         namespace: {type: string}
         by: {type: string}
+        token_creator: {type: [string, "null"], description: The user who created the personal or team token in `by`.}
         at: {type: string, format: date-time}
     UnservedNamespace:
       type: object
