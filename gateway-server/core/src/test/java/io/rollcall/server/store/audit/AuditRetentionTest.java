@@ -209,4 +209,15 @@ class AuditRetentionTest {
         assertThat(log.raisedAlarms()).hasSize(areDeleted ? 0 : 20);
         assertThat(log.verify(head)).isEqualTo("ok");
     }
+
+    @Test
+    void retention_shrinksOneChainAfterAnother_withoutSortingThemAfterEachBatch() throws Exception {
+        flood("alpha", 1_010);
+        flood("beta", 1_000);
+        enforceAfter(Duration.ofSeconds(10));
+        assertThat(log.with("event", "records-deleted"))
+                .map(record -> record.get("chain").asText())
+                .startsWith("alpha", "alpha", "alpha")
+                .contains("beta");
+    }
 }
