@@ -45,6 +45,8 @@ class NamespaceDeletionTest extends GatewayConsoleTest {
     @Tag("long")
     void aSlowDeletion_returns202_andContinuesInTheBackground() throws IOException {
         Browser admin = fixture.signedIn();
+        // A token's first use is stored, and must not be the commit after which the store fails.
+        fixture.newBrowser().get("/api/v1/namespaces", "Authorization", "Bearer " + token);
         store.afterNextCommit(() -> store.setFailing(true));
 
         assertThat(delete()).isEqualTo("202 {\"namespace\":\"old\",\"complete\":false}");

@@ -61,7 +61,7 @@ class RecordFixturesTest {
     private static final Set<Kind> PLAIN = Set.of(Kind.API_TOKEN_NAME, Kind.IMPORTED_TOKEN, Kind.GATEWAY_CA);
 
     /** The objects that are maps, so that each of their entries is optional. */
-    private static final Pattern MAP = Pattern.compile(".*/(namespaces|values|external/options|files)");
+    private static final Pattern MAP = Pattern.compile(".*/(teams|namespaces|values|external/options|files)");
 
     private final FakeRecordStore store = new FakeRecordStore();
 
