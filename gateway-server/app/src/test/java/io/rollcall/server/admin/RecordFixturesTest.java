@@ -188,7 +188,9 @@ class RecordFixturesTest {
         JsonNode root = JSON.readTree(sample.json());
         for (JsonPointer field : fields(root, JsonPointer.empty())) {
             String name = field.last().getMatchingProperty();
-            variants.add(edit(root, field, parent -> parent.set("unknown_field", root.at(field))));
+            if (!field.head().toString().endsWith("/teams")) { // A further key there is another team's ID.
+                variants.add(edit(root, field, parent -> parent.set("unknown_field", root.at(field))));
+            }
             variants.add(
                     sample.json().replace('"' + name + "\":", "\"%s\":%s,\"%1$s\":".formatted(name, root.at(field))));
             if (!MAP.matcher(field.head().toString()).matches()) {
