@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.accounts;
 
+import java.util.Collections;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.view.NamespaceSummary;
@@ -72,7 +73,7 @@ public record IssuedCredential(String name, String access, String createdBy, Str
 
     private static boolean overlaps(RoleBindings lost, RoleBindings token) {
         return lost.canViewAll()
-                || token.teams().keySet().stream().anyMatch(lost.teams()::containsKey)
+                || !Collections.disjoint(token.teams().keySet(), lost.teams().keySet())
                 || token.namespaces().keySet().stream().anyMatch(lost::hasRoleIn);
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.accounts;
 
+import java.time.temporal.ChronoUnit;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.Context;
@@ -87,7 +88,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         actions.requireMayGrantAccess(ctx);
         requireValidName(token.name());
         tokens.requireRoom(token);
-        Duration lifetime = Duration.between(token.createdAt(), token.end()).withNanos(0);
+        Duration lifetime = Duration.between(token.createdAt(), token.end()).truncatedTo(ChronoUnit.SECONDS);
         String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime);
         List<Change> conditions = new ArrayList<>(Viewer.of(ctx).conditions());
         conditions.addAll(further);

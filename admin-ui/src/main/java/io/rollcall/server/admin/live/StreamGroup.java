@@ -100,7 +100,7 @@ final class StreamGroup {
         // A team's role ends with the namespace's record, but the pages that show the namespace must still drop it.
         subscribed.stream()
                 .filter(name -> gateway.access().canView(name) || reported.containsKey(name))
-                .forEach(pendingChanges::add);
+                .forEach(name -> pendingChanges.add(name));
     }
 
     /**
