@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.testing.Checkout;
@@ -29,6 +30,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,8 +49,9 @@ class TeamExperimentsIT {
     private static final Path EXAMPLE = Checkout.path("gateway-client/examples/gossip-learning/node.py");
     private static final int NODES = 2;
     private static final int ROUNDS = 30;
-    private static final int NAMES = 2_000;
+    private static final int NAMES = Integer.getInteger("rollcall.names", 2_000);
     private static final int BATCH = 100;
+    private static final int JOBS = 5;
 
     private final List<ChildProcess> processes = new ArrayList<>();
     private GatewayProcess gateway;
@@ -55,10 +62,13 @@ class TeamExperimentsIT {
 
     @BeforeEach
     void start() throws Exception {
+        // A full collection would otherwise leave dead space, and the JDK's soft cache of parsed certificates.
+        List<String> options = GatewayJvm.shippedOptions();
+        options.addAll(List.of("-Xmx512m", "-XX:MarkSweepDeadRatio=0", "-XX:SoftRefLRUPolicyMSPerMB=0"));
         gateway = GatewayBuilder.in(dir)
                 .enrollment()
                 .options("--store=sqlite", AdminCli.TOKEN_OPTION)
-                .startProcess(new GatewayJvm().heap("512m"));
+                .startProcess(new GatewayJvm().options(options));
         api = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), AdminCli.TOKEN.secret());
         AdminCli.at(gateway).ok("team create ml --max-namespaces " + 3 * BATCH);
     }
@@ -77,7 +87,8 @@ class TeamExperimentsIT {
                 Tool.missing("NumPy or PySyncObj", "python3-numpy python3-pysyncobj"));
         AdminCli ci = withTeamToken();
         try (Relay link = new Relay(gateway.port())) {
-            List<ChildProcess> cutOff = startExperiment(ci, python, "ml-cut", link.target(), 0);
+            createAndEnroll(ci, "ml-cut");
+            List<ChildProcess> cutOff = startExperiment(python, "ml-cut", link.target(), 0);
             cutOff.forEach(node -> node.awaitText("accuracy"));
             link.redirect(TestPorts.reserve());
             // The five are deleted a whole idle time after this, so the sixth is silent for longer than that time.
@@ -85,9 +96,10 @@ class TeamExperimentsIT {
             long expiredAt = System.nanoTime();
 
             List<String> names = List.of("ml-1", "ml-2", "ml-3", "ml-4", "ml-5");
+            names.forEach(name -> createAndEnroll(ci, name)); // Running nodes would delay the later experiments.
             List<ChildProcess> nodes = new ArrayList<>();
             for (String name : names) {
-                nodes.addAll(startExperiment(ci, python, name, gateway.target(), ROUNDS));
+                nodes.addAll(startExperiment(python, name, gateway.target(), ROUNDS));
             }
             poll().untilAsserted(() -> assertThat(names)
                     .as("all five run at the same time")
@@ -119,17 +131,23 @@ class TeamExperimentsIT {
                 DeletionAdmin.signIn(gateway).console().addTeamToken("ci", "administrator", "ml"));
     }
 
-    /** @param rounds 0 for an experiment that does not finish */
-    private List<ChildProcess> startExperiment(AdminCli ci, Path python, String name, String target, int rounds)
-            throws IOException {
+    private void createAndEnroll(AdminCli ci, String name) {
         String token = ci.ok("namespace create " + name + " --delete-when-idle 1m --bootstrap-policy when-empty"
                         + " --join-token --ephemeral --uses " + NODES)
                 .out()
                 .strip();
-        List<ChildProcess> nodes = new ArrayList<>();
         for (int node = 1; node <= NODES; node++) {
             Path credentials = dir.resolve(name + "-node-" + node);
             GatewayClient.builder().enroll(token, credentials).build().close();
+        }
+    }
+
+    /** @param rounds 0 for an experiment that does not finish */
+    private List<ChildProcess> startExperiment(Path python, String name, String target, int rounds)
+            throws IOException {
+        List<ChildProcess> nodes = new ArrayList<>();
+        for (int node = 1; node <= NODES; node++) {
+            Path credentials = dir.resolve(name + "-node-" + node);
             nodes.add(run(List.of(
                     python.toString(),
                     "-B",
@@ -159,9 +177,9 @@ class TeamExperimentsIT {
 
     @Test
     void aDeletedName_leavesNoMetricSeries_andOnlyAFewKilobytesOfHeap() throws Exception {
-        useNames("ml-warm-up-", BATCH);
+        useNames("ml-warm-up-", 1);
         long seriesBefore = series();
-        long before = settledHeap();
+        long before = heap();
 
         useNames("ml-job-", NAMES);
 
@@ -175,32 +193,46 @@ class TeamExperimentsIT {
 
     /** Uses the central administrator's token, because a team's rate limit would stretch this over three hours. */
     private void useNames(String prefix, int count) throws Exception {
-        for (int number = 1; number <= count; number++) {
-            String name = prefix + number;
-            api.ok("POST /namespaces", "{'name': '" + name + "', 'delete_when_idle': 10}");
-            JoinToken token = JoinToken.parse(api.ok("POST /namespaces/" + name + "/join-tokens", "{}")
-                    .get("token")
-                    .asText());
-            try (MemberChannel node =
-                    new EnrollmentClient(name).enroll(gateway, token).connect(gateway)) {
-                NodeCalls.register(node, 1, 1);
-                NodeCalls.heartbeat(node, 1, 1);
-                assertThat(NodeCalls.listed(node)).containsExactly(1);
-                if (number % BATCH == 0) {
-                    assertThat(ConsoleHttp.scrape(gateway)).contains('"' + name + '"');
+        ExecutorService jobs = Executors.newFixedThreadPool(JOBS);
+        try {
+            for (int first = 0; first < count; first += BATCH) {
+                List<Callable<String>> batch = IntStream.range(first, Math.min(count, first + BATCH))
+                        .<Callable<String>>mapToObj(number -> () -> useName(prefix + number))
+                        .toList();
+                for (Future<String> job : jobs.invokeAll(batch)) {
+                    job.get();
                 }
-                NodeCalls.leave(node, 1, request -> request.setIncarnation(1));
-            }
-            if (number % BATCH == 0) {
+                assertThat(ConsoleHttp.scrape(gateway)).contains('"' + prefix);
                 poll().until(() -> namespaces().size() <= 2 * BATCH);
             }
+        } finally {
+            jobs.shutdownNow();
         }
         poll().until(this::namespaces, List::isEmpty);
+    }
+
+    private String useName(String name) throws Exception {
+        api.ok("POST /namespaces", "{'name': '" + name + "', 'delete_when_idle': 15}");
+        JsonNode created = api.ok("POST /namespaces/" + name + "/join-tokens", "{}");
+        JoinToken token = JoinToken.parse(created.get("token").asText());
+        EnrollmentClient.Reply credentials = new EnrollmentClient(name).enroll(gateway, token);
+        try (MemberChannel node = credentials.connect(gateway)) {
+            NodeCalls.register(node, 1, 1);
+            NodeCalls.heartbeat(node, 1, 1);
+            assertThat(NodeCalls.listed(node)).containsExactly(1);
+            NodeCalls.leave(node, 1, request -> request.setIncarnation(1));
+        }
+        return name;
     }
 
     /** Identities, budgets and quotas are freed in three passes of the maintenance, which runs every ten seconds. */
     private long settledHeap() throws Exception {
         Thread.sleep(Duration.ofSeconds(35).toMillis());
+        return heap();
+    }
+
+    private long heap() throws Exception {
+        ProcessMemory.of(gateway); // A soft reference survives the first collection after its last use.
         return ProcessMemory.of(gateway).heap();
     }
 

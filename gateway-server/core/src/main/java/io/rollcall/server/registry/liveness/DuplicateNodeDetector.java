@@ -82,6 +82,9 @@ public final class DuplicateNodeDetector implements RegistryListener {
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        if (entries.isEmpty()) {
+            return; // The erasure of a deleted namespace follows end(), and must not add the name again.
+        }
         TrackedNodes nodes = namespaces.computeIfAbsent(namespace, name -> new TrackedNodes());
         long now = ticker.read();
         synchronized (nodes) {
