@@ -820,6 +820,7 @@ components:
       allOf: [{$ref: "#/components/schemas/SettingChanges"}]
       unevaluatedProperties: false
       properties:
+        delete_when_idle: {type: integer, readOnly: true, description: "Always refused, because only a creation can set it."}
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
         credential_lifetime:
           type: integer
