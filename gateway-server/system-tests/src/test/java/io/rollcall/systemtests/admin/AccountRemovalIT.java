@@ -42,7 +42,8 @@ class AccountRemovalIT {
     void theRemovalPage_listsTheValidCredentialsThatTheUserIssued_alsoThroughApiTokens() throws Exception {
         String namespace = backend.newNamespace();
         String path = "/namespaces/" + namespace;
-        console.addAccount("bystander", "administrator", namespace);
+        console.addAccount("bystander", "administrator", "elsewhere");
+        console.addAccount("colleague", "administrator", namespace);
         ApiClient second = api.withNewToken("second", "administrator", namespace);
         String usable =
                 second.ok("POST " + path + "/join-tokens", "{}").get("id").asText();
@@ -59,6 +60,9 @@ class AccountRemovalIT {
                 .containsSubsequence("Join token " + usable, "API token second", "API token first")
                 .containsOnlyOnce("Join token ")
                 .doesNotContain("operator/revoked");
+        assertThat(console.page("/accounts/colleague"))
+                .contains("Join token " + usable, "API token second")
+                .doesNotContain("API token first", "operator/kept");
         assertThat(console.page("/accounts/bystander"))
                 .contains("No valid API token")
                 .doesNotContain("/revoke");
@@ -94,7 +98,7 @@ class AccountRemovalIT {
                         "join tokens",
                         "remove enrolled nodes",
                         "rotate the CA",
-                        "delete namespaces",
+                        "delete any namespace",
                         "clear the leader");
     }
 }
