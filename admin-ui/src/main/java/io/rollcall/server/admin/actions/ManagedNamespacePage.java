@@ -2,6 +2,7 @@ package io.rollcall.server.admin.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
+import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.EnrollmentLinks;
@@ -113,6 +114,12 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
             ctx.redirect(nextPage, HttpStatus.SEE_OTHER);
         } catch (ChangeRefusedException e) {
             show(ctx.status(HttpStatus.CONFLICT), name, fields, version, String.valueOf(e.getMessage()));
+        } catch (ForbiddenResponse e) {
+            if (!version.isEmpty() || !Viewer.of(ctx).access().canCreateNamespaces()) {
+                throw e;
+            }
+            // A team's administrator can correct the form, for example by adding the team's prefix to the name.
+            show(ctx.status(HttpStatus.FORBIDDEN), name, fields, version, String.valueOf(e.getMessage()));
         }
     }
 
