@@ -69,7 +69,7 @@
         @for(var deletion : model.deletions())
             <tr>
                 <th scope="row" class="wrap">${deletion.namespace()}</th>
-                <td data-label="Deleted by" class="wrap">${deletion.by()}@if(deletion.tokenCreator() != null), a token created by ${deletion.tokenCreator()}@endif</td>
+                <td data-label="Deleted by" class="wrap">@if(deletion.displayName() == null)${deletion.by()}@else${deletion.displayName()} (${deletion.by()})@endif@if(deletion.tokenCreator() != null), a token created by ${deletion.tokenCreator()}@endif</td>
                 <td data-label="Time" class="num">${Formats.timestamp(deletion.at())}</td>
             </tr>
         @endfor

@@ -50,7 +50,7 @@ final class AdminClient {
     private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
 
     private static final String REPLACE_TOKEN =
-            "run 'rollcall-gateway reset-admin-token' at the gateway, or download a new file under Tokens in the console";
+            "download a new file under Tokens in the console, or run 'rollcall-gateway reset-admin-token' at the gateway";
 
     /** Waits before the next attempt to connect. */
     interface Pause {

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param conditions the conditions for every write to the {@link RecordStore} on this user's behalf. They fail if
  *     the user's account or API token is changed or removed while the request is in progress.
  * @param tokenCreator see {@link Administrator#tokenCreator}
+ * @param displayName see {@link Administrator#displayName}
  */
-public record Actor(String user, String address, List<Change> conditions, @Nullable String tokenCreator) {
+public record Actor(String user, String address, List<Change> conditions, @Nullable String tokenCreator, @Nullable String displayName) {
     public Actor(String user, String address, List<Change> conditions) {
-        this(user, address, conditions, null);
+        this(user, address, conditions, null, null);
     }
 
     Administrator administrator() {
-        return new Administrator(user, conditions, tokenCreator);
+        return new Administrator(user, conditions, tokenCreator, displayName);
     }
 }

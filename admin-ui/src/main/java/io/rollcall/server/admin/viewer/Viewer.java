@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  *     this supplier returns false
  * @param conditions see {@link Actor#conditions}
  * @param tokenCreator see {@link Actor#tokenCreator}
+ * @param displayName see {@link Actor#displayName}
  */
 public record Viewer(
         String name,
-        @Nullable String tokenCreator,
+        @Nullable String tokenCreator, @Nullable String displayName,
         AdminFacade facade,
         BooleanSupplier isValid,
         List<Change> conditions) {
@@ -57,7 +58,7 @@ public record Viewer(
     /** Returns the user or API client that requests a change. */
     public static Actor actor(Context ctx) {
         Viewer viewer = of(ctx);
-        return new Actor(viewer.name(), ctx.req().getRemoteAddr(), viewer.conditions(), viewer.tokenCreator());
+        return new Actor(viewer.name(), ctx.req().getRemoteAddr(), viewer.conditions(), viewer.tokenCreator(), viewer.displayName());
     }
 
     /** See {@link AdminFacade#access}. Use these roles for checks, and never store them. */
@@ -67,7 +68,7 @@ public record Viewer(
 
     /** See {@link AdminFacade#refreshed}. */
     public Viewer refreshed() {
-        return new Viewer(name, tokenCreator, facade.refreshed(), isValid, conditions);
+        return new Viewer(name, tokenCreator, displayName, facade.refreshed(), isValid, conditions);
     }
 
     /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */

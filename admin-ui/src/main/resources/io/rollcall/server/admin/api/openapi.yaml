@@ -1155,11 +1155,12 @@ components:
         namespace: {type: [string, "null"], description: Null for a role in the whole team.}
     DeletedNamespace:
       type: object
-      required: [namespace, by, token_creator, at]
+      required: [namespace, by, token_creator, display_name, at]
       properties:
         namespace: {type: string}
         by: {type: string}
         token_creator: {type: [string, "null"], description: The user who created the personal or team token in `by`.}
+        display_name: {type: [string, "null"], description: The name of the OIDC user in `by`.}
         at: {type: string, format: date-time}
     UnservedNamespace:
       type: object

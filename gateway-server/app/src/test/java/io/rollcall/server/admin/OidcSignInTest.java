@@ -161,7 +161,7 @@ class OidcSignInTest {
     @Test
     void aRuleForATeam_grantsNothingUntilTheTeamExists_andThenCoversLaterNamespaces() throws Exception {
         fixture.close();
-        open("research=operator:team/ml", TestEnrollment.options(directory));
+        open("research=administrator:team/ml", TestEnrollment.options(directory));
         provider.groups = List.of("research");
         Browser anna = fixture.newBrowser();
         assertThat(signInStatus(anna)).isEqualTo(403);
@@ -173,9 +173,12 @@ class OidcSignInTest {
         setup.deleteNamespace("ml-old");
         setup.createNamespace("ml-db");
 
-        assertThat(anna.get("/account").body()).contains(">operator of team ml<");
+        assertThat(anna.get("/account").body()).contains(">administrator of team ml<");
         assertThat(anna.get("/namespaces/ml-db").statusCode()).isEqualTo(200);
         assertThat(anna.get("/namespaces/alpha").statusCode()).isEqualTo(404);
+
+        anna.post("/namespaces/ml-db/delete", Map.of("csrf", anna.csrf(), "confirm", "ml-db", "reason", "ended"));
+        assertThat(anna.get("/teams/ml").body()).contains(">anna (oidc/4711)<");
     }
 
     @Test

@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param conditions the conditions of each write, which fail if the user's account changes during the request
  * @param tokenCreator the user who created the caller's personal or team token, or null for any other caller
+ * @param displayName the name of an OIDC user, whose own {@code name} is an opaque ID, or null for any other caller.
+ *     Users may be able to choose it, so show it only beside that ID
  */
-public record Administrator(String name, List<Change> conditions, @Nullable String tokenCreator) {
+public record Administrator(String name, List<Change> conditions, @Nullable String tokenCreator, @Nullable String displayName) {
     public Administrator(String name, List<Change> conditions) {
-        this(name, conditions, null);
+        this(name, conditions, null, null);
     }
 
     public Administrator requiring(Change condition) {
-        return new Administrator(name, and(List.of(condition)), tokenCreator);
+        return new Administrator(name, and(List.of(condition)), tokenCreator, displayName);
     }
 
     /** Returns the conditions, followed by further changes for the same transaction. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param team the ID of the team that owned the namespace, or null
  * @param tokenCreator see {@link Administrator#tokenCreator}
+ * @param displayName see {@link Administrator#displayName}
  * @param earlier the latest deletion of this name in that team by each other user. Without these, a user could hide a
  *     deletion by creating the name again, and letting the gateway delete it as idle.
  * @param completion null while the namespace's data may still exist
@@ -19,7 +20,7 @@ public record NamespaceDeletion(
         String namespace,
         @Nullable String team,
         String by,
-        @Nullable String tokenCreator,
+        @Nullable String tokenCreator, @Nullable String displayName,
         Instant startedAt,
         List<Entry> earlier,
         @Nullable Completion completion) {
@@ -27,7 +28,7 @@ public record NamespaceDeletion(
     private static final int MAX_EARLIER = 9;
 
     /** What a team sees of a deletion. */
-    public record Entry(String namespace, String by, @Nullable String tokenCreator, Instant at) {
+    public record Entry(String namespace, String by, @Nullable String tokenCreator, @Nullable String displayName, Instant at) {
         /** A token counts as its creator, who could otherwise displace all entries by using many tokens. */
         private String user() {
             return tokenCreator == null ? by : tokenCreator;
@@ -41,19 +42,19 @@ public record NamespaceDeletion(
             Administrator by,
             Instant now,
             @Nullable NamespaceDeletion previous) {
-        Entry latest = new Entry(namespace, by.name(), by.tokenCreator(), now);
+        Entry latest = new Entry(namespace, by.name(), by.tokenCreator(), by.displayName(), now);
         Stream<Entry> inherited = previous == null || team == null ? Stream.empty() : previous.entriesOf(team);
         List<Entry> earlier = inherited
                 .filter(entry -> !entry.user().equals(latest.user()))
                 .limit(MAX_EARLIER)
                 .toList();
-        return new NamespaceDeletion(namespace, team, by.name(), by.tokenCreator(), now, earlier, null);
+        return new NamespaceDeletion(namespace, team, by.name(), by.tokenCreator(), by.displayName(), now, earlier, null);
     }
 
     /** Returns the deletions of this name that the team may see, newest first. */
     public Stream<Entry> entriesOf(String teamId) {
         return teamId.equals(team)
-                ? Stream.concat(Stream.of(new Entry(namespace, by, tokenCreator, startedAt)), earlier.stream())
+                ? Stream.concat(Stream.of(new Entry(namespace, by, tokenCreator, displayName, startedAt)), earlier.stream())
                 : Stream.empty();
     }
 
@@ -73,6 +74,6 @@ public record NamespaceDeletion(
     }
 
     public NamespaceDeletion with(Completion completed) {
-        return new NamespaceDeletion(namespace, team, by, tokenCreator, startedAt, earlier, completed);
+        return new NamespaceDeletion(namespace, team, by, tokenCreator, displayName, startedAt, earlier, completed);
     }
 }

@@ -175,15 +175,16 @@ class TeamsTest {
 
     @Test
     void theTokensOfOneUser_displaceNoOtherUsersDeletion_andNameTheirCreator() {
-        Administrator first = new Administrator("team/ml#ci", List.of(), "bob");
+        Administrator first = new Administrator("team/ml#ci", List.of(), "bob", null);
         NamespaceDeletion record = NamespaceDeletion.started("ml-db", "ml", first, Instant.EPOCH, null);
         for (int i = 0; i < 20; i++) {
-            Administrator token = new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "anna");
+            Administrator token = new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "anna", "Anna");
             record = NamespaceDeletion.started("ml-db", "ml", token, Instant.EPOCH, record);
         }
 
         assertThat(record.entriesOf("ml"))
                 .map(NamespaceDeletion.Entry::tokenCreator)
                 .containsExactly("anna", "bob");
+assertThat(record.entriesOf("ml")).map(NamespaceDeletion.Entry::displayName).containsExactly("Anna", null);
     }
 }
