@@ -11,7 +11,6 @@ import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.text.FieldRules;
-import io.rollcall.v1.RegisterNodeRequest;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -63,19 +62,19 @@ final class NodeFields {
     }
 
     /** Returns the name of a registration's run, or null for the unnamed run (B10). */
-    static @Nullable String run(RegisterNodeRequest request) {
-        if (request.getRun().isEmpty()) {
+    static @Nullable String run(String name, boolean hasDisk, boolean usesReadyStep) {
+        if (name.isEmpty()) {
             return null;
         }
-        RULES.checkRun(request.getRun());
-        if (request.getHasDisk()) {
+        RULES.checkRun(name);
+        if (hasDisk) {
             throw invalid("run: not allowed with has_disk, because no further run could start without a reset;"
                     + " omit either the run or the epoch file");
         }
-        if (!request.getJoining() && request.getMemberOfEpoch() == 0) {
+        if (!usesReadyStep) {
             throw invalid("run: only a node that uses the ready step can name a run; call join instead of register");
         }
-        return request.getRun();
+        return name;
     }
 
     private static String host(String ipAddress) {

@@ -90,13 +90,15 @@ public record RegistryService(
         Caller caller = CurrentCall.caller();
         NodeId id = NodeId.of(request.getNodeId());
         NamespaceName namespace = caller.namespace();
+        boolean usesReadyStep = request.getJoining() || request.getMemberOfEpoch() != 0;
+        String run = NodeFields.run(request.getRun(), request.getHasDisk(), usesReadyStep);
         NodeDetails details = NodeFields.details(
                         request.getIpAddress(),
                         request.getPort(),
                         request.getCapabilitiesList(),
                         request.getMetadataMap(),
                         request.getClientVersion())
-                .inRun(NodeFields.run(request));
+                .inRun(run);
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(
                 request.getJoining(),

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
-import io.rollcall.v1.RegisterNodeRequest;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -78,20 +77,12 @@ class NodeFieldsTest {
 
     @Test
     void aRun_needsAPlainName_theReadyStep_andNoDisk() {
-        RegisterNodeRequest valid = RegisterNodeRequest.newBuilder()
-                .setJoining(true)
-                .setRun("lr=0.1,seed=3")
-                .build();
-        assertThat(NodeFields.run(valid)).isEqualTo("lr=0.1,seed=3");
-        assertThat(NodeFields.run(valid.toBuilder().clearRun().build())).isNull();
-        Map.of(
-                        "129 characters", valid.toBuilder().setRun("s".repeat(129)),
-                        "invalid character", valid.toBuilder().setRun("seed 3"),
-                        "omit either the run or the epoch file",
-                                valid.toBuilder().setHasDisk(true),
-                        "call join instead of register", valid.toBuilder().setJoining(false))
-                .forEach((message, request) -> assertThatThrownBy(() -> NodeFields.run(request.build()))
-                        .hasMessageContaining(message));
+        assertThat(NodeFields.run("lr=0.1,seed=3", false, true)).isEqualTo("lr=0.1,seed=3");
+        assertThat(NodeFields.run("", true, false)).isNull();
+        assertThatThrownBy(() -> NodeFields.run("s".repeat(129), false, true)).hasMessageContaining("129 characters");
+        assertThatThrownBy(() -> NodeFields.run("seed 3", false, true)).hasMessageContaining("invalid character");
+        assertThatThrownBy(() -> NodeFields.run("a", true, true)).hasMessageContaining("the run or the epoch file");
+        assertThatThrownBy(() -> NodeFields.run("a", false, false)).hasMessageContaining("call join instead");
     }
 
     @Test
