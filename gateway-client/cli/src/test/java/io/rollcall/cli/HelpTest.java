@@ -58,6 +58,7 @@ class HelpTest {
                         "node list|watch|evict|revoke|remove",
                         "cluster leader|report-leader|clear-leader|reset",
                         "namespace create|apply|list|show|configure|rotate-ca|delete",
+                        "team create|list|show|configure|delete",
                         "join-token create|list|revoke",
                         "api-token create|list|revoke",
                         "xds status|bootstrap|relay");
