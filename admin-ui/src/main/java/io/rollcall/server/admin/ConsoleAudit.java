@@ -38,7 +38,12 @@ public record ConsoleAudit(Audit audit, Clock clock) {
      * @param details a description of what the action changes; may be empty
      * @param team the ID of the team whose share of the log holds the record if it has no namespace, or null
      */
-    public record UserAction(String name, String namespace, String node, String details, @Nullable String team) {
+    public record UserAction(
+            String name,
+            String namespace,
+            String node,
+            String details,
+            @Nullable String team) {
         /** A change of the user's own password. */
         public static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
 

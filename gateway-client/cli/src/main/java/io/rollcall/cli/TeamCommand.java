@@ -118,7 +118,11 @@ final class TeamCommand {
                     shown.path("deletions"),
                     List.of("DELETED", "BY", "TOKEN CREATOR", "AT"),
                     row -> List.of(
-                            text(row, "namespace"), text(row, "by") + (row.hasNonNull("display_name") ? " (" + text(row, "display_name") + ")" : ""), text(row, "token_creator"), time(row, "at")));
+                            text(row, "namespace"),
+                            text(row, "by")
+                                    + (row.hasNonNull("display_name") ? " (" + text(row, "display_name") + ")" : ""),
+                            text(row, "token_creator"),
+                            time(row, "at")));
         }
 
         private void printSection(JsonNode rows, List<String> header, Function<JsonNode, List<String>> row) {

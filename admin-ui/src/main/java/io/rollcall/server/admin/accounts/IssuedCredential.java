@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.accounts;
 
-import java.util.Collections;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.view.NamespaceSummary;
@@ -10,6 +9,7 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.accounts;
 
-import java.time.temporal.ChronoUnit;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.Context;
@@ -18,6 +17,7 @@ import io.rollcall.text.Durations;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -120,7 +120,8 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
             if (token.owner().type() == TokenOwner.Type.OIDC_USER
                     && !owner.equals(CallerNames.principal(viewer.name()))) {
                 signIns.endAllOf(owner, viewer.conditions());
-                for (ApiTokens.Listed other : tokens.list(it -> it.owner().name().equals(owner))) {
+                for (ApiTokens.Listed other :
+                        tokens.list(it -> it.owner().name().equals(owner))) {
                     tokens.remove(other.key(), viewer.conditions());
                 }
             }

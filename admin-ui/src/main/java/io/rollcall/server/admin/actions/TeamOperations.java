@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.actions;
 
-import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import com.google.common.collect.Streams;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -9,6 +8,7 @@ import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -72,7 +72,7 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
                 NamespaceName.GATEWAY,
                 (gateway, actor, reason) -> {
                     requireNoOidcRule(seen);
-requireNoWaitingRole(seen, gateway.enrollment());
+                    requireNoWaitingRole(seen, gateway.enrollment());
                     gateway.teams().delete(actor, seen);
                 });
     }
@@ -91,7 +91,8 @@ requireNoWaitingRole(seen, gateway.enrollment());
     /** A role can name a namespace that does not exist, and would apply when the next team of this name creates it. */
     private void requireNoWaitingRole(Team team, EnrollmentFacade namespaces) throws ChangeRefusedException {
         String holders = roleHolders(team)
-                .filter(holder -> holder.namespace() != null && namespaces.record(holder.namespace()).isEmpty())
+                .filter(holder -> holder.namespace() != null
+                        && namespaces.record(holder.namespace()).isEmpty())
                 .map(holder -> holder.name() + " in " + holder.namespace())
                 .collect(Collectors.joining(", "));
         if (!holders.isEmpty()) {
@@ -117,11 +118,11 @@ requireNoWaitingRole(seen, gateway.enrollment());
 
     private Stream<RoleHolder> roleHolders(Team team) {
         return Streams.concat(
-                        accounts.all().stream().flatMap(user -> roles("account", user.name(), user.access(), team)),
-                        oidcGroups(team),
-                        tokens.all().stream()
-                                .filter(token -> !token.owner().isPerson())
-                                .flatMap(token -> roles("api_token", token.userName(), token.access(), team)));
+                accounts.all().stream().flatMap(user -> roles("account", user.name(), user.access(), team)),
+                oidcGroups(team),
+                tokens.all().stream()
+                        .filter(token -> !token.owner().isPerson())
+                        .flatMap(token -> roles("api_token", token.userName(), token.access(), team)));
     }
 
     private static Stream<RoleHolder> roles(String kind, String name, RoleBindings access, Team team) {

@@ -59,7 +59,9 @@ public final class ApiTokenAuthenticator {
             new Viewer(
                             token.userName(),
                             token.owner().isGateway() ? null : token.createdBy(),
-Sessions.isOidcUser(token.owner().name()) ? token.owner().displayName() : null,
+                            Sessions.isOidcUser(token.owner().name())
+                                    ? token.owner().displayName()
+                                    : null,
                             facades.forRoles(token.access()),
                             // Any change of the token's roles must close its event streams.
                             () -> tokens.find(secret).equals(found),

@@ -103,7 +103,8 @@ public record AuthFilter(
             new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
             new Viewer(
                             session.user(),
-                            null, session.hasPassword() ? null : session.displayName(),
+                            null,
+                            session.hasPassword() ? null : session.displayName(),
                             facades.forRoles(session.access()),
                             () -> sessions.isValid(session),
                             sessions.conditions(session))

@@ -176,7 +176,9 @@ public final class Sessions implements SignIns {
      * the user's account changes. An OIDC user's session also becomes invalid when the OIDC settings change.
      */
     boolean isValid(BrowserSession session) {
-        return sessions.get(session.id()).filter(stored -> isValidFor(stored, session)).isPresent();
+        return sessions.get(session.id())
+                .filter(stored -> isValidFor(stored, session))
+                .isPresent();
     }
 
     /** An open stream or request must not keep a role that its session has lost. */
@@ -197,9 +199,12 @@ public final class Sessions implements SignIns {
      * ending the session would let a team sign the user out repeatedly, by creating and deleting the name.
      */
     public void removeRoles(String namespace, List<Change> conditions) throws IOException {
-        for (StoredSession stored : sessions.matching(it -> it.session().access().hasRoleIn(namespace)).values()) {
+        for (StoredSession stored : sessions.matching(
+                        it -> it.session().access().hasRoleIn(namespace))
+                .values()) {
             BrowserSession reduced = stored.session().withoutRoleIn(namespace);
-            sessions.replace(reduced.id(), stored, new StoredSession(reduced, stored.began(), stored.used()), conditions);
+            sessions.replace(
+                    reduced.id(), stored, new StoredSession(reduced, stored.began(), stored.used()), conditions);
         }
     }
 

@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param tokenCreator see {@link Administrator#tokenCreator}
  * @param displayName see {@link Administrator#displayName}
  */
-public record Actor(String user, String address, List<Change> conditions, @Nullable String tokenCreator, @Nullable String displayName) {
+public record Actor(
+        String user,
+        String address,
+        List<Change> conditions,
+        @Nullable String tokenCreator,
+        @Nullable String displayName) {
     public Actor(String user, String address, List<Change> conditions) {
         this(user, address, conditions, null, null);
     }

@@ -3,7 +3,6 @@ package io.rollcall.server.admin.viewer;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.base.config.NamespaceDefinition;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -207,7 +206,8 @@ public final class EnrollmentFacade {
      * gateway's capacity, or their trust, because the gateway fetches the URL in a Kubernetes rule.
      */
     public static String scope(NamespaceRecord namespace, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
-        return issuing != null || !Delegation.TEAM_FIELDS.containsAll(changes.values().keySet())
+        return issuing != null
+                        || !Delegation.TEAM_FIELDS.containsAll(changes.values().keySet())
                 ? NamespaceName.GATEWAY
                 : namespace.name();
     }

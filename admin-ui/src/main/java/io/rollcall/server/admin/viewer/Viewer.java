@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Viewer(
         String name,
-        @Nullable String tokenCreator, @Nullable String displayName,
+        @Nullable String tokenCreator,
+        @Nullable String displayName,
         AdminFacade facade,
         BooleanSupplier isValid,
         List<Change> conditions) {
@@ -58,7 +59,12 @@ public record Viewer(
     /** Returns the user or API client that requests a change. */
     public static Actor actor(Context ctx) {
         Viewer viewer = of(ctx);
-        return new Actor(viewer.name(), ctx.req().getRemoteAddr(), viewer.conditions(), viewer.tokenCreator(), viewer.displayName());
+        return new Actor(
+                viewer.name(),
+                ctx.req().getRemoteAddr(),
+                viewer.conditions(),
+                viewer.tokenCreator(),
+                viewer.displayName());
     }
 
     /** See {@link AdminFacade#access}. Use these roles for checks, and never store them. */

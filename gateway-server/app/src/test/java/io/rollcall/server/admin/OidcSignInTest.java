@@ -220,7 +220,8 @@ class OidcSignInTest {
         assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
 
         token = personalToken(user);
-        String spare = GatewayFixture.issue(user, "/api-tokens/personal", Map.of("token", "spare", "lifetime", "1d"), "viewer");
+        String spare = GatewayFixture.issue(
+                user, "/api-tokens/personal", Map.of("token", "spare", "lifetime", "1d"), "viewer");
         assertThat(namespacesOf(spare).statusCode()).isEqualTo(200);
         fixture.submit("/api-tokens/laptop/revoke", Map.of("owner", "oidc/4711"));
         assertThat(namespacesOf(spare).statusCode()).isEqualTo(401);

@@ -291,7 +291,8 @@ class RoleMatrixTest {
         if (method.equals("GET")) {
             try (Browser.Stream stream = caller.browser().events(path, headers)) {
                 boolean isEndless = stream.header("Content-Type").startsWith("text/event-stream");
-                return new Response(stream.status(), isEndless ? "" : stream.header("Location") + " " + stream.awaitBody());
+                return new Response(
+                        stream.status(), isEndless ? "" : stream.header("Location") + " " + stream.awaitBody());
             }
         }
         HttpResponse<String> response = caller.isToken()
@@ -369,7 +370,8 @@ class RoleMatrixTest {
     }
 
     private String base64(String file) throws IOException {
-        return Base64.getEncoder().encodeToString(Files.readAllBytes(fixture.certs.dir().resolve(file)));
+        return Base64.getEncoder()
+                .encodeToString(Files.readAllBytes(fixture.certs.dir().resolve(file)));
     }
 
     private Browser signInWithOidc(String group) throws Exception {

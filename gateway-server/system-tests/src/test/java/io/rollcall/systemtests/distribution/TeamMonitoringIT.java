@@ -161,11 +161,11 @@ class TeamMonitoringIT {
             command.addAll(List.of(Tool.UNSHARE.path(), "--mount", "sh", "-c", script, share));
         }
         command.addAll(List.of(
-                        program.toString(),
-                        "--config.file=" + Files.writeString(dir.resolve("alertmanager.yml"), documented),
-                        "--storage.path=" + dir.resolve("alertmanager"),
-                        "--cluster.listen-address=",
-                        "--web.listen-address=" + address));
+                program.toString(),
+                "--config.file=" + Files.writeString(dir.resolve("alertmanager.yml"), documented),
+                "--storage.path=" + dir.resolve("alertmanager"),
+                "--cluster.listen-address=",
+                "--web.listen-address=" + address));
         return ChildProcess.command(command, Map.of());
     }
 }

@@ -143,8 +143,7 @@ class TeamExperimentsIT {
     }
 
     /** @param rounds 0 for an experiment that does not finish */
-    private List<ChildProcess> startExperiment(Path python, String name, String target, int rounds)
-            throws IOException {
+    private List<ChildProcess> startExperiment(Path python, String name, String target, int rounds) throws IOException {
         List<ChildProcess> nodes = new ArrayList<>();
         for (int node = 1; node <= NODES; node++) {
             Path credentials = dir.resolve(name + "-node-" + node);

@@ -127,8 +127,7 @@ public final class NamespaceDeleter {
         // A damaged record that was discarded still has its place in a team.
         Administrator whileAbsent = by.requiring(Change.check(Kind.NAMESPACE, name.value(), null));
         namespaces.teams().removeNamespace(name.value(), (team, changes) -> {
-            NamespaceDeletion deletion =
-                    NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
+            NamespaceDeletion deletion = NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
             deletions.replace(previous, deletion, whileAbsent.and(changes));
         });
     }

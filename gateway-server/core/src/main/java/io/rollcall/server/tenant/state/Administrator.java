@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param displayName the name of an OIDC user, whose own {@code name} is an opaque ID, or null for any other caller.
  *     Users may be able to choose it, so show it only beside that ID
  */
-public record Administrator(String name, List<Change> conditions, @Nullable String tokenCreator, @Nullable String displayName) {
+public record Administrator(
+        String name,
+        List<Change> conditions,
+        @Nullable String tokenCreator,
+        @Nullable String displayName) {
     public Administrator(String name, List<Change> conditions) {
         this(name, conditions, null, null);
     }

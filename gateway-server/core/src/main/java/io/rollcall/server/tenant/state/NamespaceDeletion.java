@@ -20,7 +20,8 @@ public record NamespaceDeletion(
         String namespace,
         @Nullable String team,
         String by,
-        @Nullable String tokenCreator, @Nullable String displayName,
+        @Nullable String tokenCreator,
+        @Nullable String displayName,
         Instant startedAt,
         List<Entry> earlier,
         @Nullable Completion completion) {
@@ -28,7 +29,12 @@ public record NamespaceDeletion(
     private static final int MAX_EARLIER = 9;
 
     /** What a team sees of a deletion. */
-    public record Entry(String namespace, String by, @Nullable String tokenCreator, @Nullable String displayName, Instant at) {
+    public record Entry(
+            String namespace,
+            String by,
+            @Nullable String tokenCreator,
+            @Nullable String displayName,
+            Instant at) {
         /** A token counts as its creator, who could otherwise displace all entries by using many tokens. */
         private String user() {
             return tokenCreator == null ? by : tokenCreator;
@@ -48,13 +54,15 @@ public record NamespaceDeletion(
                 .filter(entry -> !entry.user().equals(latest.user()))
                 .limit(MAX_EARLIER)
                 .toList();
-        return new NamespaceDeletion(namespace, team, by.name(), by.tokenCreator(), by.displayName(), now, earlier, null);
+        return new NamespaceDeletion(
+                namespace, team, by.name(), by.tokenCreator(), by.displayName(), now, earlier, null);
     }
 
     /** Returns the deletions of this name that the team may see, newest first. */
     public Stream<Entry> entriesOf(String teamId) {
         return teamId.equals(team)
-                ? Stream.concat(Stream.of(new Entry(namespace, by, tokenCreator, displayName, startedAt)), earlier.stream())
+                ? Stream.concat(
+                        Stream.of(new Entry(namespace, by, tokenCreator, displayName, startedAt)), earlier.stream())
                 : Stream.empty();
     }
 

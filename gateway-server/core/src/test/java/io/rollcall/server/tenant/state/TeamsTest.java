@@ -115,11 +115,14 @@ class TeamsTest {
 
     @Test
     void reusingAName_neitherHidesADeletion_norShowsItToAnotherTeam() {
-        NamespaceDeletion record = NamespaceDeletion.started("ml-a", "old", new Administrator("anna", List.of()), Instant.EPOCH, null);
+        NamespaceDeletion record =
+                NamespaceDeletion.started("ml-a", "old", new Administrator("anna", List.of()), Instant.EPOCH, null);
         for (int i = 0; i < 20; i++) {
-            record = NamespaceDeletion.started("ml-a", "old", new Administrator("job", List.of()), Instant.EPOCH, record);
+            record = NamespaceDeletion.started(
+                    "ml-a", "old", new Administrator("job", List.of()), Instant.EPOCH, record);
         }
-        NamespaceDeletion next = NamespaceDeletion.started("ml-a", "new", new Administrator("bob", List.of()), Instant.EPOCH, record);
+        NamespaceDeletion next =
+                NamespaceDeletion.started("ml-a", "new", new Administrator("bob", List.of()), Instant.EPOCH, record);
 
         assertThat(record.entriesOf("old")).map(NamespaceDeletion.Entry::by).containsExactly("job", "anna");
         assertThat(record.entriesOf("new")).isEmpty();
@@ -178,13 +181,16 @@ class TeamsTest {
         Administrator first = new Administrator("team/ml#ci", List.of(), "bob", null);
         NamespaceDeletion record = NamespaceDeletion.started("ml-db", "ml", first, Instant.EPOCH, null);
         for (int i = 0; i < 20; i++) {
-            Administrator token = new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "anna", "Anna");
+            Administrator token =
+                    new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "anna", "Anna");
             record = NamespaceDeletion.started("ml-db", "ml", token, Instant.EPOCH, record);
         }
 
         assertThat(record.entriesOf("ml"))
                 .map(NamespaceDeletion.Entry::tokenCreator)
                 .containsExactly("anna", "bob");
-assertThat(record.entriesOf("ml")).map(NamespaceDeletion.Entry::displayName).containsExactly("Anna", null);
+        assertThat(record.entriesOf("ml"))
+                .map(NamespaceDeletion.Entry::displayName)
+                .containsExactly("Anna", null);
     }
 }
