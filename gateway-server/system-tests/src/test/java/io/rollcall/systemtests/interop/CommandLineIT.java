@@ -641,7 +641,7 @@ class CommandLineIT {
                         "doctor",
                         "--token-file",
                         node.resolve("token.jwt").toString()))
-                .hasSize(8);
+                .hasSize(9);
     }
 
     @Test
