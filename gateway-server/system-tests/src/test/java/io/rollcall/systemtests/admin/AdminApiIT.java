@@ -144,6 +144,7 @@ class AdminApiIT {
         ApiClient tenant = api.withNewToken("tenant", "administrator", own, "alpha");
         ApiClient viewer = api.withNewToken("viewer", "viewer", own, "alpha");
         api.ok("POST /certificates/block", CERTIFICATE.replace("{name}", "beta"));
+        api.ok("POST /teams", "{'name': 'rival'}");
         String before = state(other);
 
         for (String route : OpenApi.OPERATIONS.keySet()) {
@@ -243,6 +244,7 @@ class AdminApiIT {
         String request = route.replace("{name}", namespace)
                 .replace("{id}", id)
                 .replace("{user}", "admin")
+                .replace("{team}", "rival")
                 .replace("{token}", "viewer");
         boolean hasReason = OpenApi.properties(OpenApi.requestSchema(route)).containsKey("reason");
         String body = BODIES.getOrDefault(route, hasReason ? REASON : "").replace("{name}", namespace);

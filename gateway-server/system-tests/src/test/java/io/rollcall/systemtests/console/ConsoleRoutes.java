@@ -18,6 +18,7 @@ final class ConsoleRoutes {
     /** Routes that serve no tenant data: they are either global or specific to the signed-in user. */
     static final Set<String> NON_TENANT_ROUTES = Set.of(
             "/account",
+            "/api-tokens/personal",
             "/assets/{version}/{name}",
             "/livez",
             "/metrics",
