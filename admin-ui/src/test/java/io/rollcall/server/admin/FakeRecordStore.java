@@ -70,9 +70,12 @@ public final class FakeRecordStore implements RecordStore {
 
     @Override
     public synchronized boolean commit(List<Change> changes) throws IOException {
-        Runnable race = beforeNextCommit;
-        beforeNextCommit = () -> {};
-        race.run();
+        // A token's use is stored before its request is handled, whereas a race must follow the request's checks.
+        if (!changes.stream().filter(Change::isWrite).map(Change::kind).toList().equals(List.of(Kind.API_TOKEN_USE))) {
+            Runnable race = beforeNextCommit;
+            beforeNextCommit = () -> {};
+            race.run();
+        }
         throwIfFailing();
         if (!changes.stream().allMatch(change -> Objects.equals(change.expected(), get(change.kind(), change.key())))) {
             return false;

@@ -176,9 +176,9 @@ class TeamExperimentsIT {
 
     @Test
     void aDeletedName_leavesNoMetricSeries_andOnlyAFewKilobytesOfHeap() throws Exception {
-        useNames("ml-warm-up-", 1);
+        useNames("ml-warm-up-", BATCH); // The first names cost about 2 MB once, which does not depend on their number.
         long seriesBefore = series();
-        long before = heap();
+        long before = settledHeap();
 
         useNames("ml-job-", NAMES);
 
