@@ -77,6 +77,7 @@ class SettingsReferenceTest {
         mentioned.remove("peer-tls"); // a setting of the adapters
         mentioned.remove("cluster-id"); // a line that a recipe's check prints
         mentioned.remove("max-workers"); // an option of the legacy server
+        mentioned.remove("max-namespaces"); // an option of the team commands
         Stream.of(Kind.values()).map(Kind::logName).forEach(mentioned::remove); // audit events have similar names
         mentioned.removeIf(name -> Files.exists(Checkout.path("scripts").resolve(name)));
         assertThat(mentioned).isEmpty();
