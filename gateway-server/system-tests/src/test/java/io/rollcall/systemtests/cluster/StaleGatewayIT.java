@@ -64,6 +64,10 @@ class StaleGatewayIT {
             try (GatewayUsers users = new GatewayUsers(standby, sameSessionAt(standby, admin))) {
                 register(blocked, 2, 22);
 
+                // The registration's message may carry the first age before the gateway has sampled it. If the age
+                // returned to zero that early, no further message would follow, because the clock is frozen.
+                freshness.age = Duration.ofSeconds(3);
+                await().until(() -> users.watchAgeMillis() == 3_000);
                 freshness.age = Duration.ofSeconds(7);
                 await().until(() -> users.watchAgeMillis() == 7_000);
                 assertThat(users.readAges())
