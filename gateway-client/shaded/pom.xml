@@ -62,6 +62,10 @@
               <shadedPattern>io.rollcall.shaded.com.nimbusds.</shadedPattern>
             </relocation>
             <relocation>
+              <pattern>org.pcollections.</pattern>
+              <shadedPattern>io.rollcall.shaded.org.pcollections.</shadedPattern>
+            </relocation>
+            <relocation>
               <pattern>io.grpc.</pattern>
               <shadedPattern>io.rollcall.shaded.io.grpc.</shadedPattern>
             </relocation>

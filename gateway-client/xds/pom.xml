@@ -60,6 +60,7 @@
               <include>com.google.protobuf:protobuf-java</include>
               <include>com.nimbusds:*</include>
               <include>io.grpc:grpc-protobuf*</include>
+              <include>org.pcollections:pcollections</include>
             </includes>
           </artifactSet>
           <relocations>
@@ -81,6 +82,10 @@
             <relocation>
               <pattern>com.nimbusds.</pattern>
               <shadedPattern>io.rollcall.client.xds.shaded.com.nimbusds.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>org.pcollections.</pattern>
+              <shadedPattern>io.rollcall.client.xds.shaded.org.pcollections.</shadedPattern>
             </relocation>
             <relocation>
               <pattern>io.grpc.protobuf.</pattern>

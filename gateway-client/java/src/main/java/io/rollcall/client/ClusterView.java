@@ -1,15 +1,14 @@
 package io.rollcall.client;
 
-import java.util.Collections;
+import io.rollcall.client.internal.watch.NodeMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The state of a namespace at one revision. The view of a {@link ClusterMember} omits the nodes of other runs (B10).
- * Immutable.
+ * Immutable. Successive views of a watch share the nodes that have not changed.
  *
  * @param allNodes the nodes by id, including failed nodes that the gateway has not removed yet. To find peers, use
  *     {@link #nodes}.
@@ -33,14 +32,12 @@ public record ClusterView(
         Optional<String> run) {
 
     public ClusterView {
-        allNodes = Collections.unmodifiableSortedMap(new TreeMap<>(allNodes));
+        allNodes = NodeMap.from(allNodes);
     }
 
-    /** Returns the {@linkplain Node#isLive live} nodes by id. Each call builds a new map. */
+    /** Returns the {@linkplain Node#isLive live} nodes by id, in constant time. */
     public SortedMap<Integer, Node> nodes() {
-        SortedMap<Integer, Node> live = new TreeMap<>(allNodes);
-        live.values().removeIf(node -> !node.isLive());
-        return Collections.unmodifiableSortedMap(live);
+        return NodeMap.from(allNodes).live();
     }
 
     /**
@@ -51,10 +48,7 @@ public record ClusterView(
         if (!bootstrapConfirmed) {
             return List.of();
         }
-        return allNodes.values().stream()
-                .filter(node -> node.status() == NodeStatus.ACTIVE && node.epoch() == epoch)
-                .filter(node -> node.leaderEligible() && !node.joining() && !node.unready())
-                .toList();
+        return NodeMap.from(allNodes).readyMembers(epoch).toList();
     }
 
     /** Returns the live node with the given id, or empty if there is none. */

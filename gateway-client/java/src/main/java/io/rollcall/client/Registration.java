@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param heartbeatInterval the interval at which the gateway expects heartbeats
  * @param nodeTimeout the time without a heartbeat after which the lease expires
  * @param leader the leader at the time of the registration, or empty if no leader was known
- * @param members the namespace's nodes as of the registration, excluding this node, ordered by id
+ * @param members the namespace's nodes as of the registration, excluding this node, ordered by id. The list is
+ *     empty for a {@link ClusterMember}, which has the nodes in its {@linkplain ClusterMember#view view}.
  */
 public record Registration(
         int nodeId,

@@ -29,7 +29,7 @@ class ArchitectureTest {
             .belongToAnyOf(GatewayClient.class);
 
     @ArchTest
-    static final ArchRule client_dependsOnlyOnGrpcNimbusAndSlf4j = classes()
+    static final ArchRule client_dependsOnlyOnPermittedLibraries = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
@@ -41,6 +41,7 @@ class ArchitectureTest {
                     "com.google.gson..", // a dependency of grpc-core
                     "com.google.rpc..",
                     "com.nimbusds.jose..",
+                    "org.pcollections..",
                     "org.slf4j..",
                     "org.jspecify..",
                     "io.rollcall.file..",

@@ -66,6 +66,25 @@ class ClusterMemberTest {
     }
 
     @Test
+    void aMember_receivesTheNodesOnlyInItsWatch() throws Exception {
+        becomeReady(inMemory(1));
+        CompletableFuture<Registration> first = new CompletableFuture<>();
+        GatewayClient client = gateway.client(2);
+        clients.add(client);
+
+        ClusterMember member = client.join(NODE, new SessionListener() {
+            @Override
+            public void registered(Registration registration) {
+                first.complete(registration);
+            }
+        });
+
+        assertThat(member.awaitStart(TIMEOUT).members()).extracting(Node::id).containsExactly(1);
+        until(first::isDone);
+        assertThat(first.join().members()).isEmpty();
+    }
+
+    @Test
     void withoutAGateway_aNewMemberWaits_andRegistersInTheBackground() throws Exception {
         gateway.fail();
         ClusterMember member = inMemory(1);

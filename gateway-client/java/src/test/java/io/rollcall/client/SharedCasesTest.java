@@ -572,7 +572,7 @@ class SharedCasesTest {
     @ParameterizedTest
     @SharedCases("views")
     void view_offersLiveNodesByDefault(String snapshot, String change, String live, String all) {
-        ViewAssembler assembler = new ViewAssembler();
+        ViewAssembler assembler = new ViewAssembler(node -> true);
         assembler.begin(false);
         WatchSnapshot.Builder nodes = WatchSnapshot.newBuilder().setComplete(true);
         Stream.of(snapshot.split(", ")).forEach(node -> nodes.addNodes(node(node)));
@@ -596,7 +596,7 @@ class SharedCasesTest {
     @SharedCases("unknown-changes")
     void unknownChange_isSkipped_andAdvancesTheRevision(String messages, String delivered) {
         List<Long> revisions = new ArrayList<>();
-        ViewAssembler assembler = new ViewAssembler();
+        ViewAssembler assembler = new ViewAssembler(node -> true);
         assembler.begin(false);
         assembler.apply(WatchNodesResponse.newBuilder()
                 .setSnapshot(WatchSnapshot.newBuilder().setComplete(true))
@@ -623,7 +623,7 @@ class SharedCasesTest {
     @SharedCases("other-branches")
     void progressOnAnotherBranch_isAGap_unlessTheNamespaceIsEmpty(long revision, boolean needsSnapshot) {
         WatchNodesResponse.Builder message = WatchNodesResponse.newBuilder().setRevision(revision);
-        ViewAssembler assembler = new ViewAssembler();
+        ViewAssembler assembler = new ViewAssembler(node -> true);
         assembler.begin(false);
         message.setBranch(1).getSnapshotBuilder().setComplete(true);
         assembler.apply(message.build());

@@ -341,7 +341,9 @@ final class FakeNamespace {
                 .setStatus(isRetry ? "updated" : "registered")
                 .setNodeId(request.getNodeId())
                 .setIsBootstrap(request.getMemberOfEpoch() == 0 && bootstrap.isHeldBy(request.getIncarnation()))
-                .addAllNodes(nodesExcept(request.getNodeId()))
+                .addAllNodes(nodesExcept(request.getNodeId()).stream()
+                        .limit(request.hasNodesLimit() ? request.getNodesLimit() : Long.MAX_VALUE)
+                        .toList())
                 .setHeartbeatIntervalMs(heartbeatInterval.toMillis())
                 .setNodeTimeoutMs(heartbeatInterval.toMillis() * 10)
                 .setTerm(term);

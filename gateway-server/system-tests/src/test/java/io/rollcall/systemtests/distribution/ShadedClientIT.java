@@ -151,7 +151,7 @@ class ShadedClientIT {
             String attributions = new String(
                     jar.getInputStream(jar.getEntry("META-INF/THIRD-PARTY.txt")).readAllBytes(),
                     StandardCharsets.UTF_8);
-            List<String> attributed = Pattern.compile("(?m)^(com|io)\\.\\S+")
+            List<String> attributed = Pattern.compile("(?m)^(com|io|org)\\.\\S+")
                     .matcher(attributions)
                     .results()
                     .map(match -> PREFIX + match.group().replace('.', '/'))

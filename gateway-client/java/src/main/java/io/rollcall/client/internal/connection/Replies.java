@@ -12,6 +12,7 @@ import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Registration;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
+import io.rollcall.process.Version;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsResponse;
@@ -23,6 +24,7 @@ import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -30,6 +32,9 @@ import java.util.OptionalInt;
 public final class Replies {
     private static final Duration DEFAULT_HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
     private static final Duration DEFAULT_NODE_TIMEOUT = Duration.ofMinutes(5);
+
+    /** Most nodes of a cluster run the same version, so their entries share this value. */
+    private static final Optional<String> OWN_VERSION = Optional.of(Version.current());
 
     private Replies() {}
 
@@ -48,8 +53,8 @@ public final class Replies {
                 info.getNodeId(),
                 info.getIpAddress(),
                 info.getPort(),
-                info.getCapabilitiesList(),
-                info.getMetadataMap(),
+                info.getCapabilitiesCount() == 0 ? List.of() : info.getCapabilitiesList(),
+                info.getMetadataCount() == 0 ? Map.of() : info.getMetadataMap(),
                 nodeStatus(info.getStatus()),
                 instant(info.getLastSeen()),
                 instant(info.getJoinTimestamp()),
@@ -59,7 +64,9 @@ public final class Replies {
                 info.getJoining(),
                 info.getUnready(),
                 !info.getLeaderIneligible(),
-                ifSet(info.getClientVersion()),
+                info.getClientVersion().equals(OWN_VERSION.orElseThrow())
+                        ? OWN_VERSION
+                        : ifSet(info.getClientVersion()),
                 ifSet(info.getRun()));
     }
 

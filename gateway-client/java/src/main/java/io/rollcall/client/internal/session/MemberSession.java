@@ -35,7 +35,9 @@ public final class MemberSession {
             throw new IllegalArgumentException("a named run cannot have an epoch file, because no further run could"
                     + " start without a reset; omit either the run or the epoch file");
         }
-        loop = new SessionLoop(client, description, options, listener, new SystemScheduler(), new SecureRandom());
+        // The watch delivers the nodes. Only legacy applications also read them from their registrations.
+        SessionOptions declared = options.withNodeList(listener instanceof LegacyListener);
+        loop = new SessionLoop(client, description, declared, listener, new SystemScheduler(), new SecureRandom());
         reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
         watch = new WatchLoop(calls, new RunFilter(description.run()), new SystemScheduler(), new SecureRandom());
         observer = (revision, reply) -> loop.onRevision(revision);

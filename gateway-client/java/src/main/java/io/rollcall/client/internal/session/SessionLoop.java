@@ -474,8 +474,11 @@ public final class SessionLoop {
 
     private RegisterNodeRequest registrationRequest(NodeDescription details) {
         boolean joining = isJoining;
-        return RegisterNodeRequest.newBuilder()
-                .setNodeId(nodeId)
+        RegisterNodeRequest.Builder request = RegisterNodeRequest.newBuilder();
+        if (!options.needsNodeList()) {
+            request.setNodesLimit(0);
+        }
+        return request.setNodeId(nodeId)
                 .setIpAddress(details.host())
                 .setPort(details.port())
                 .addAllCapabilities(details.capabilities())

@@ -4,6 +4,7 @@ import io.rollcall.client.ClusterStart;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Registration;
+import io.rollcall.client.internal.watch.NodeMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -57,15 +58,17 @@ public final class StartFinder {
             return false;
         }
         return view.bootstrapConfirmed()
-                ? view.readyMembers().isEmpty()
+                ? NodeMap.from(view.allNodes())
+                        .readyMembers(view.epoch())
+                        .findAny()
+                        .isEmpty()
                 : view.find(view.bootstrapNodeId().orElse(-1))
                         .filter(holder -> holder.status() == NodeStatus.SUSPECTED)
                         .isPresent();
     }
 
     static boolean hasLiveMember(ClusterView view) {
-        return view.allNodes().values().stream()
-                .anyMatch(node -> node.isLive() && node.leaderEligible() && !node.joining());
+        return NodeMap.from(view.allNodes()).hasLiveMember();
     }
 
     /** Returns whether the view is at least as recent as the registration. */

@@ -16,12 +16,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a {@link ClusterView} from the messages of a watch stream, and detects missing messages. While a new snapshot
  * is being received, the previous view remains available. Only the watch's thread may use this class, except that any
- * thread may call {@link #view}.
+ * thread may call {@link #view} and {@link #unfilteredView}.
  */
 public final class ViewAssembler {
 
@@ -34,7 +35,13 @@ public final class ViewAssembler {
         }
     }
 
+    private final Predicate<Node> isVisible;
     private volatile @Nullable ClusterView view;
+    private volatile @Nullable ClusterView unfilteredView;
+
+    private NodeMap allNodes = NodeMap.from(new TreeMap<>());
+    /** Shares the tree of {@link #allNodes} while every node is visible. */
+    private NodeMap visibleNodes = allNodes;
 
     private LeaderState leader = LeaderState.getDefaultInstance();
     private BootstrapState bootstrap = BootstrapState.getDefaultInstance();
@@ -48,9 +55,18 @@ public final class ViewAssembler {
     /** Whether the next message on this stream must be a snapshot. */
     private boolean awaitsSnapshot;
 
-    @Nullable
-    public ClusterView view() {
+    /** @param isVisible selects the nodes of {@link #view}, and is called once for each node that is received */
+    public ViewAssembler(Predicate<Node> isVisible) {
+        this.isVisible = isVisible;
+    }
+
+    public @Nullable ClusterView view() {
         return view;
+    }
+
+    @Nullable
+    ClusterView unfilteredView() {
+        return unfilteredView;
     }
 
     /**
@@ -113,25 +129,53 @@ public final class ViewAssembler {
             awaitsSnapshot = false;
             leader = part.getLeader();
             bootstrap = part.getBootstrap();
-            publish(nodes, revision);
+            allNodes = NodeMap.from(nodes);
+            visibleNodes = allNodes.filter(isVisible);
+            publish(revision);
         }
     }
 
     private void applyChanges(List<WatchChange> messages, Revision revision) {
+        checkSequence(messages, revision);
+        for (WatchChange message : messages) {
+            switch (message.getChangeCase()) {
+                case NODE -> put(Replies.node(message.getNode()));
+                case REMOVED_NODE_ID -> remove(message.getRemovedNodeId());
+                case LEADER -> leader = message.getLeader();
+                case BOOTSTRAP -> bootstrap = message.getBootstrap();
+                case CHANGE_NOT_SET -> {} // A newer gateway's other kinds of changes only advance the revision.
+            }
+        }
+        publish(revision);
+    }
+
+    private void put(Node node) {
+        boolean wereAllVisible = areAllVisible();
+        allNodes = allNodes.with(node);
+        if (isVisible.test(node)) {
+            visibleNodes = wereAllVisible ? allNodes : visibleNodes.with(node);
+        } else {
+            visibleNodes = visibleNodes.without(node.id());
+        }
+    }
+
+    private void remove(int id) {
+        boolean wereAllVisible = areAllVisible();
+        allNodes = allNodes.without(id);
+        visibleNodes = wereAllVisible ? allNodes : visibleNodes.without(id);
+    }
+
+    private boolean areAllVisible() {
+        return visibleNodes.size() == allNodes.size();
+    }
+
+    private void checkSequence(List<WatchChange> messages, Revision revision) {
         ClusterView before = requireView();
-        SortedMap<Integer, Node> nodes = new TreeMap<>(before.allNodes());
         long last = before.revision().number();
         for (WatchChange message : messages) {
             if (message.getRevision() != ++last) {
                 throw new GapException(
                         "received a change at revision " + message.getRevision() + " (expected: " + last + ")");
-            }
-            switch (message.getChangeCase()) {
-                case NODE -> nodes.put(message.getNode().getNodeId(), Replies.node(message.getNode()));
-                case REMOVED_NODE_ID -> nodes.remove(message.getRemovedNodeId());
-                case LEADER -> leader = message.getLeader();
-                case BOOTSTRAP -> bootstrap = message.getBootstrap();
-                case CHANGE_NOT_SET -> {} // A newer gateway's other kinds of changes only advance the revision.
             }
         }
         if (messages.isEmpty()
@@ -140,13 +184,23 @@ public final class ViewAssembler {
             throw new GapException("the last change in a response has revision " + last
                     + ", but the response itself reports revision " + revision);
         }
-        publish(nodes, revision);
     }
 
-    private void publish(SortedMap<Integer, Node> nodes, Revision revision) {
-        view = new ClusterView(
+    private void publish(Revision revision) {
+        ClusterView whole = viewOf(allNodes, leader.hasLeaderId(), revision);
+        unfilteredView = whole;
+        if (areAllVisible()) {
+            view = whole;
+        } else {
+            boolean isLeaderHidden = whole.leader().isPresent() && !visibleNodes.containsKey(leader.getLeaderId());
+            view = viewOf(visibleNodes, leader.hasLeaderId() && !isLeaderHidden, revision);
+        }
+    }
+
+    private ClusterView viewOf(NodeMap nodes, boolean hasLeader, Revision revision) {
+        return new ClusterView(
                 nodes,
-                leader.hasLeaderId() ? OptionalInt.of(leader.getLeaderId()) : OptionalInt.empty(),
+                hasLeader ? OptionalInt.of(leader.getLeaderId()) : OptionalInt.empty(),
                 leader.getTerm(),
                 leader.hasConflict() ? Optional.of(Replies.conflict(leader.getConflict())) : Optional.empty(),
                 bootstrap.getEpoch(),

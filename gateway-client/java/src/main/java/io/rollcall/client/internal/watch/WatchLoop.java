@@ -3,6 +3,7 @@ package io.rollcall.client.internal.watch;
 import io.grpc.Status;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
 import io.rollcall.client.WatchListener;
 import io.rollcall.client.internal.concurrent.Backoff;
@@ -20,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,13 +36,11 @@ public final class WatchLoop {
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
     private final RetryingCalls calls;
-    private final UnaryOperator<ClusterView> filter;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
     private final SessionScheduler scheduler;
     private final Backoff backoff;
     private final LongBackoff longBackoff;
-    private final ViewAssembler assembler = new ViewAssembler();
-    private volatile @Nullable ClusterView filteredView;
+    private final ViewAssembler assembler;
     private volatile boolean isClosed;
     /** When the view was last known to be current, as a {@link SessionScheduler#nanoTime} value. */
     private volatile long confirmedAt;
@@ -59,16 +58,13 @@ public final class WatchLoop {
     private boolean isStale;
 
     public WatchLoop(RetryingCalls calls, SessionScheduler scheduler, RandomGenerator random) {
-        this(calls, UnaryOperator.identity(), scheduler, random);
+        this(calls, node -> true, scheduler, random);
     }
 
-    /** @param filter derives the view that callers and listeners receive from that of the whole namespace */
+    /** @param isVisible selects the nodes of the views that callers and listeners receive */
     public WatchLoop(
-            RetryingCalls calls,
-            UnaryOperator<ClusterView> filter,
-            SessionScheduler scheduler,
-            RandomGenerator random) {
-        this.filter = filter;
+            RetryingCalls calls, Predicate<Node> isVisible, SessionScheduler scheduler, RandomGenerator random) {
+        this.assembler = new ViewAssembler(isVisible);
         this.calls = calls;
         this.scheduler = scheduler;
         this.backoff = new Backoff(random);
@@ -81,12 +77,12 @@ public final class WatchLoop {
 
     /** Returns the current view, or empty until the first snapshot is complete. Never blocks. */
     public Optional<ClusterView> view() {
-        return Optional.ofNullable(filteredView);
+        return Optional.ofNullable(assembler.view());
     }
 
     /** Like {@link #view}, but with all nodes of the namespace. */
     public Optional<ClusterView> unfilteredView() {
-        return Optional.ofNullable(assembler.view());
+        return Optional.ofNullable(assembler.unfilteredView());
     }
 
     public Optional<GatewayException> outage() {
@@ -147,9 +143,6 @@ public final class WatchLoop {
             recordAge(GatewayState.ageOf(message)); // Do this first, so that age() is correct for the new view.
         }
         assembler.apply(message);
-        if (!awaitsMoreParts && !message.hasProgress()) {
-            filteredView = unfilteredView().map(filter).orElseThrow();
-        }
         subscriptions.forEach(Subscription::deliverView);
         canResume = true;
         backoff.reset();
@@ -209,7 +202,7 @@ public final class WatchLoop {
         }
 
         synchronized void deliverView() {
-            ClusterView view = filteredView;
+            ClusterView view = assembler.view();
             if (view != null && !view.revision().equals(delivered)) {
                 delivered = view.revision();
                 deliver(it -> it.viewChanged(view));
