@@ -61,7 +61,7 @@ final class NodeJson {
     }
 
     /** A leader-eligible node is not ready before the bootstrap node (B3), nor after its epoch has ended (B7). */
-    private static boolean awaitsBootstrap(ClusterView view, Node node) {
+    static boolean awaitsBootstrap(ClusterView view, Node node) {
         boolean isBeingCreated = !view.bootstrapConfirmed()
                 && view.find(view.bootstrapNodeId().orElse(-1))
                         .filter(Node::joining)

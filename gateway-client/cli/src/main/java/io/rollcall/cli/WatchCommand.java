@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
 import io.rollcall.client.WatchListener;
 import io.rollcall.process.StopSignal;
 import java.time.Duration;
@@ -11,10 +12,8 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,7 +41,6 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     // Only the watch's thread uses these fields.
     private @Nullable ClusterView previous;
     private long changeCount;
-    private Set<String> lines = Set.of();
 
     @Override
     public Integer call() throws Exception {
@@ -82,21 +80,38 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
         }
     }
 
-    /** Compares the lines of whole views, because a node's line also depends on the other nodes. */
     private void printDifferences(ClusterView view) {
-        Set<String> before = lines;
-        lines = new LinkedHashSet<>();
-        view.allNodes().values().forEach(node -> lines.add(nodeText(NodeJson.of(view, node))));
-        lines.add(leaderText(view));
-        lines.add(bootstrapText(view));
-        lines.stream().filter(line -> !before.contains(line)).forEach(this::print);
-        if (previous == null) {
+        ClusterView before = previous;
+        for (Node node : view.allNodes().values()) {
+            if (before == null || hasNewText(before, view, node)) {
+                print(nodeText(NodeJson.of(view, node)));
+            }
+        }
+        if (before == null || !leaderText(before).equals(leaderText(view))) {
+            print(leaderText(view));
+        }
+        if (before == null || !bootstrapText(before).equals(bootstrapText(view))) {
+            print(bootstrapText(view));
+        }
+        if (before == null) {
             print(view.nodes().size() + " nodes at revision " + view.revision().number());
         } else {
-            previous.allNodes().keySet().stream()
+            before.allNodes().keySet().stream()
                     .filter(id -> !view.allNodes().containsKey(id))
                     .forEach(id -> print("node " + id + " is no longer listed"));
         }
+    }
+
+    /** Formats a node only if its entry has changed, or the bootstrap on which its state depends. */
+    private static boolean hasNewText(ClusterView before, ClusterView view, Node node) {
+        Node old = before.allNodes().get(node.id());
+        if (old == null) {
+            return true;
+        }
+        if (old.equals(node) && NodeJson.awaitsBootstrap(before, old) == NodeJson.awaitsBootstrap(view, node)) {
+            return false;
+        }
+        return !nodeText(NodeJson.of(before, old)).equals(nodeText(NodeJson.of(view, node)));
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.rollcall.cli.supervisor.VolumeState.Mark;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
-import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
 import io.rollcall.file.DurableFiles;
 import io.rollcall.file.FileErrors;
@@ -44,11 +43,11 @@ public final class MemberSupervisor {
     private final CaHandover handover;
     private final Function<ClusterView, JsonNode> viewFormat;
     private final MemberRules.Self self;
+    private final ViewFileSchedule viewSchedule = new ViewFileSchedule();
     private final long startedAt = System.nanoTime();
     private volatile Decision decision;
     private @Nullable Membership membership;
     private @Nullable RunningServer server;
-    private @Nullable Revision storedView;
 
     public MemberSupervisor(
             LocalNode node,
@@ -130,7 +129,7 @@ public final class MemberSupervisor {
         if (membership != null) {
             membership.publish(decision, handover.advance(decision, now.uptime()));
         }
-        now.view().ifPresent(this::storeView);
+        now.view().ifPresent(view -> storeView(view, now.uptime()));
         switch (action) {
             case REGISTER -> membership = new Membership(node, decision);
             case START -> startServer();
@@ -151,10 +150,10 @@ public final class MemberSupervisor {
         }
     }
 
-    private void storeView(ClusterView view) {
+    private void storeView(ClusterView view, Duration uptime) {
         try {
-            if (!view.revision().equals(storedView)) {
-                storedView = view.revision(); // After a failure, the next change repeats the attempt.
+            if (viewSchedule.isDue(view, uptime, decision.action() == Action.START)) {
+                viewSchedule.recordWrite(view, uptime); // After a failure, the next change repeats the attempt.
                 DurableFiles.write(volume.viewFile(), (viewFormat.apply(view) + "\n").getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
