@@ -1,9 +1,11 @@
 """Waits that either a thread or an asyncio task can perform."""
 
 import contextlib
-import threading
+import queue
 from collections.abc import Generator, Iterator
 from typing import Callable, TypeVar, cast
+
+_MAX_SLEEP = 86_400.0  # A timeout must be finite.
 
 T = TypeVar("T")
 
@@ -36,12 +38,20 @@ class Wakeups:
 
     def run(self, wait: Wait[T]) -> T:
         """Blocks the calling thread until the wait has a result."""
-        changed = threading.Event()
-        with self.subscribed(changed.set):
+        # A threading.Event acquires its lock in Python code. A KeyboardInterrupt can leave that lock held, which blocks
+        # the notifying thread forever, and a signal handler that calls close() can deadlock on it. SimpleQueue is
+        # reentrant, and its put method never blocks.
+        wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
+
+        def wake() -> None:
+            if wakeups.empty():
+                wakeups.put(None)
+
+        with self.subscribed(wake):
             while True:
                 try:
                     seconds = next(wait)
                 except StopIteration as done:
                     return cast(T, done.value)
-                changed.wait(min(seconds, threading.TIMEOUT_MAX))
-                changed.clear()
+                with contextlib.suppress(queue.Empty):
+                    wakeups.get(timeout=min(seconds, _MAX_SLEEP))
