@@ -96,6 +96,7 @@ class WhenEmptyTest(LegacyCase):
                 first._join.member.wait_for_start(timeout=TIMEOUT)
                 self.assertEqual((WAITS, []), (discover(first), first.get_nodes()))
             self.assertEqual([BOOTSTRAPS, (False, [1])], [discover(second), discover(first)])
+            self.assertEqual((False, [1]), discover(first), "a repeated registration lists the peers")
         with mock.patch("rollcall.legacy._join._CRASH_DETECTION_TIME", 0.1):
             self.assertEqual((False, [1]), discover(self.legacy(0)), "a surviving member is joined")
 

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, e2e, eventually, untrusted_files, within
-from rollcall import EpochEndedError, GatewayError, WatchListener
+from rollcall import EpochEndedError, GatewayError, Registration, WatchListener
 from rollcall._watch import _ViewBuilder
 from test_sessions import RecordingListener
 
@@ -98,6 +98,17 @@ class WatchTest(GatewayCase):
         member.close()
         self.assertNotIn("10.0.0.9", detached)
         self.assertRaisesRegex(ValueError, "the member is closed", member.watch)
+
+    def test_a_member_receives_the_other_nodes_only_through_its_watch(self):
+        client, peer = (self.client(node_id, self.shared().target) for node_id in (1, 2))
+        peer.register("10.0.0.2", 5000)
+        with mock.patch.object(Registration, "_of", wraps=Registration._of) as convert:
+            member = client.join("10.0.0.1", 5000)
+            member.wait_for_view(lambda view: view.nodes.keys() == {1, 2}, timeout=TIMEOUT)
+            member.update(metadata={"round": "1"})
+            eventually(lambda: convert.call_count >= 2, "the reply to the update")
+        self.assertEqual({0}, {len(call.args[1].nodes) for call in convert.call_args_list})
+        self.assertEqual([1], [node.id for node in peer.register("10.0.0.2", 5000).registration.members])
 
     def test_two_listeners_can_close_their_member_at_the_same_time(self):
         member = self.client(1, self.shared().target).join("10.0.0.1", 5000)

@@ -44,7 +44,8 @@ if TYPE_CHECKING:
     from ._peer_tls import PeerTls
     from ._session import NodeSession
     from ._session_events import SessionListener, SessionState
-    from ._watch import ClusterView, ClusterWatch, WatchListener
+    from ._view import ClusterView
+from ._watch import ClusterWatch, WatchListener
 
 __all__ = [
     "ClusterMember",

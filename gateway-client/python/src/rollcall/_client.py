@@ -174,10 +174,11 @@ class GatewayClient:
         listener: Optional[SessionListener] = None,
         timeout: float = _DEFAULT_REGISTER_TIMEOUT,
         member_of_epoch: int = 0,
+        lists_nodes: bool = True,
     ) -> EligibleSession:
         """Like :meth:`register`, but the node can receive the bootstrap grant and report a leader."""
         description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible=True)
-        session = self._register(description, listener, timeout, threading.Event(), member_of_epoch)
+        session = self._register(description, listener, timeout, threading.Event(), member_of_epoch, lists_nodes)
         return EligibleSession(self._calls, session._loop)
 
     def _register(
@@ -187,6 +188,7 @@ class GatewayClient:
         timeout: float,
         canceled: threading.Event,
         member_of_epoch: int = 0,
+        lists_nodes: bool = True,
     ) -> NodeSession:
         """Stops retrying when ``canceled`` is set, as if the timeout had elapsed."""
         self._connections.require_own_process()
@@ -198,6 +200,7 @@ class GatewayClient:
             on_end=lambda: self._forget(loop),
         )
         loop.member_of_epoch = member_of_epoch
+        loop.lists_nodes = lists_nodes
         loop.start(_arguments.seconds("timeout", timeout), canceled)
         self._adopt(loop)
         return NodeSession(self._calls, loop)

@@ -13,7 +13,7 @@ from ._calls import REQUEST_EPOCH, Calls
 from ._errors import CredentialsError, GatewayError
 from ._session_loop import SessionLoop
 from ._start_finder import is_stalled
-from ._watch import ClusterView
+from ._view import ClusterView
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")

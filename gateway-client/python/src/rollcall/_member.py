@@ -21,8 +21,9 @@ from ._reads import Reads
 from ._session_events import SessionListener, SessionState
 from ._session_loop import SessionLoop
 from ._start_finder import describe_wait, find_start, is_outdated
+from ._view import ClusterView, RunFilter
 from ._waiting import Wait, Wakeups
-from ._watch import ClusterView, ClusterWatch, Listener, WatchStream
+from ._watch import ClusterWatch, Listener, WatchStream
 
 _log = logging.getLogger("rollcall")
 _FIRST_LOG_DELAY = 10.0
@@ -80,7 +81,7 @@ class ClusterMember:
         self._on_close = on_close
         self._wakeups = Wakeups()
         self._stream = WatchStream(
-            calls, reads, on_change=self._on_change, view_filter=lambda view: view._of_run(description.run)
+            calls, reads, on_change=self._on_change, view_filter=RunFilter(description.run).apply
         )
         self._loop = SessionLoop(calls, node_id, description, listener, self._on_session_event, self._on_session_end)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
@@ -90,6 +91,7 @@ class ClusterMember:
         self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
         self._latest: Optional[ClusterStart] = None
         self._has_been_ready = False
+        self._loop.lists_nodes = False
         self._loop.has_disk = epoch_file is not None
         content = None if epoch_file is None else epoch_file._read()
         if content is not None:
@@ -113,7 +115,8 @@ class ClusterMember:
     def view(self) -> Optional[ClusterView]:
         """The namespace's latest known state, without the nodes of other runs, or None if none is known yet.
 
-        The view is kept during an outage.
+        The view is kept during an outage. It follows the gateway with a delay, also for this node's own changes; use
+        :meth:`wait_for_view` to wait for one.
         """
         return self._stream.status.view
 

@@ -10,7 +10,7 @@ from ._calls import REPORT_READY, UPDATE_LEADER, Calls
 from ._errors import CredentialsError, GatewayError
 from ._model import ClusterStart, Registration
 from ._session_loop import SessionLoop
-from ._watch import ClusterView
+from ._view import ClusterView
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")

@@ -258,6 +258,8 @@ class Registration:
 
     If ``is_bootstrap`` is true, this node must bootstrap the cluster. At most one node per epoch is told to do so, and
     all other nodes join that node's cluster. ``members`` are the namespace's other nodes as of the registration.
+    For a :class:`ClusterMember`, ``members`` is empty, because its view lists the nodes.
+
     ``heartbeat_interval`` and ``node_timeout`` are in seconds. If the namespace changes them, the session replaces its
     registration with a copy that has the values of the last acknowledged heartbeat.
     """

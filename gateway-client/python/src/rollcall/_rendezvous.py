@@ -19,6 +19,7 @@ from ._rounds import (
     RUNNING,
     WAITING,
     AgentState,
+    Attendance,
     Round,
     absent_members,
     announced_round,
@@ -31,7 +32,7 @@ from ._rounds import (
 )
 from ._session import EligibleSession
 from ._session_events import SessionState
-from ._watch import ClusterView
+from ._view import ClusterView
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -89,7 +90,7 @@ def await_local_address(client: GatewayClient, timeout: float) -> str:
 
 def _register(client: GatewayClient, address: Tuple[str, int], timeout: float) -> EligibleSession:
     """Warns if the gateway is unreachable, because the client logs its retries at a level that torchrun hides."""
-    register = functools.partial(client._register_eligible, *address, ["torchrun"])
+    register = functools.partial(client._register_eligible, *address, ["torchrun"], lists_nodes=False)
     try:
         return register(timeout=min(timeout, _FIRST_LOG_DELAY))
     except GatewayError as e:
@@ -119,6 +120,7 @@ class Rendezvous:
         self._round: Optional[Round] = None
         self._peers: Dict[int, Peer] = {}  # The members of the round. The view drops them during a long outage.
         self._prober = Prober(self._reaches_gateway, lambda: self._session.registration.node_timeout)
+        self._attendance: Optional[Attendance] = None
         self._silent_members: List[int] = []
         self._last_leader: Optional[pb.GetLeaderResponse] = None
         self._since = 0.0
@@ -169,13 +171,11 @@ class Rendezvous:
             return len(current.members)
         if self._is_job_finished:
             return 0  # The remaining workers are about to finish too.
-        absent = absent_members(view, current)
+        if self._attendance is None or not self._attendance.describes(view, current):
+            self._attendance = Attendance(view, current, self._job.id)
+        absent, active, waiting = self._attendance.absent, self._attendance.active, self._attendance.waiting
         unlisted = [peer for member in absent if member not in view.nodes and (peer := self._peers.get(member))]
         cut_off = self._prober.remaining(unlisted)
-        active = [
-            member for member in current.members if member in view.nodes and view.nodes[member].status == "active"
-        ]
-        waiting = queue(view, self._job.id)
         if len(absent) == len(unlisted) and len(active) + len(waiting) < self._job.min_agents:
             self._warn_of_silence([member for member in absent if member not in cut_off])
             return 0

@@ -18,11 +18,11 @@ waits for the agents of any job that has run more recently.
 """
 
 from dataclasses import dataclass
-from typing import Dict, List, Optional, Tuple
+from typing import Dict, List, Mapping, Optional, Tuple
 
 from ._model import Node
 from ._presence import Peer
-from ._watch import ClusterView
+from ._view import ClusterView
 
 WAITING, RUNNING, FINISHED = "waiting", "running", "finished"
 _MEMBERS = "torchrun.members."
@@ -52,7 +52,14 @@ class AgentState:
         """Returns None if there is no node, or the node is not an agent."""
         if node is None:
             return None
-        entries = node.metadata
+        # Successive views share their unchanged nodes, so the result is kept on the node, like a cached property.
+        cache: Dict[str, Optional[AgentState]] = vars(node)
+        if "_agent_state" not in cache:
+            cache["_agent_state"] = cls._parse(node.metadata)
+        return cache["_agent_state"]
+
+    @classmethod
+    def _parse(cls, entries: Mapping[str, str]) -> Optional["AgentState"]:
         try:
             ids = " ".join(entries[name] for name in sorted(entries) if name.startswith(_MEMBERS))
             return cls(
@@ -162,3 +169,19 @@ def announced_round(view: ClusterView) -> Optional[Round]:
 def absent_members(view: ClusterView, current: Round) -> List[int]:
     """Returns the members that have not entered the round yet, or have left it."""
     return [member for member in current.members if phase_in(view, member, current.number) != RUNNING]
+
+
+class Attendance:
+    """Classifies the agents of a running round. torchrun polls many times per second, mostly with the same view."""
+
+    def __init__(self, view: ClusterView, current: Round, job: str) -> None:
+        self._view = view
+        self._round = current
+        self.absent = absent_members(view, current)
+        self.active = [
+            member for member in current.members if member in view.nodes and view.nodes[member].status == "active"
+        ]
+        self.waiting = queue(view, job)
+
+    def describes(self, view: ClusterView, current: Round) -> bool:
+        return view is self._view and current is self._round

@@ -75,6 +75,8 @@ class SessionLoop:
         self.is_unready = False
         self.has_disk = False
         self.is_retiring = False
+        self.lists_nodes = True
+        """Whether registrations request the other nodes. A node that watches its namespace already has them."""
         self.latest: Optional[Registration] = None
         """The most recent successful registration, or None before the first one."""
         self.latest_revision: Optional[Revision] = None
@@ -482,6 +484,7 @@ class SessionLoop:
                 leader_ineligible=not description.leader_eligible,
                 run=description.run or "",
                 client_version=_VERSION,
+                nodes_limit=None if self.lists_nodes else 0,
             )
             reply = self._calls.call(REGISTER_NODE, request, timeout)
             self._details.accepted_at = Revision._of(reply)

@@ -3,7 +3,7 @@
 from typing import Optional
 
 from ._model import ClusterStart, Registration
-from ._watch import ClusterView
+from ._view import ClusterView
 
 
 def find_start(registration: Registration, view: Optional[ClusterView], is_ready: bool) -> Optional[ClusterStart]:

@@ -1,14 +1,12 @@
 """Watches a namespace: maintains an up-to-date view of it, and passes that view to the application."""
 
-import functools
 import itertools
 import logging
 import math
 import threading
 import time
 from collections import deque
-from dataclasses import dataclass, replace
-from typing import Any, Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Tuple, Union
+from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Union
 
 import grpc
 
@@ -20,6 +18,7 @@ from ._errors import CredentialsError, GatewayError
 from ._freshness import GatewayState, set_not_before
 from ._model import LeaderConflict, Node, Revision, age_of
 from ._reads import Reads
+from ._view import ClusterView, NodeChanges
 from ._waiting import Wait, Wakeups
 from .v1 import gateway_pb2 as pb
 
@@ -29,64 +28,6 @@ _MAX_BACKLOG = 1000
 
 NodeObserver = Callable[[Optional[Node], Optional[Node]], None]
 """Receives a node's entry before and after one change. None means that the node is not listed."""
-
-
-@dataclass(frozen=True)
-class ClusterView:
-    """The state of the namespace at one revision.
-
-    ``nodes`` holds the live nodes. ``all_nodes`` also holds failed nodes that the gateway has not removed yet.
-
-    ``leader_id`` and ``bootstrap_node_id`` are None if there is no such node. ``bootstrap_confirmed`` is true once
-    the choice of bootstrap node (the node that creates the cluster) is final in the current ``epoch``.
-
-    ``run`` names the run that the epoch belongs to, and is None if that run is unnamed or has not begun. The view of a
-    :class:`ClusterMember` omits the nodes of other runs than its own (B10).
-    """
-
-    all_nodes: Mapping[int, Node]
-    leader_id: Optional[int]
-    term: int
-    conflict: Optional[LeaderConflict]
-    bootstrap_node_id: Optional[int]
-    bootstrap_confirmed: bool
-    epoch: int
-    revision: Revision
-    run: Optional[str]
-
-    @functools.cached_property
-    def nodes(self) -> Mapping[int, Node]:
-        """The live nodes by id. A suspected node is live, and a failed node is not."""
-        return {node_id: node for node_id, node in self.all_nodes.items() if node.is_live}
-
-    @property
-    def ready_members(self) -> Tuple[Node, ...]:
-        """The nodes through which a new node may join the cluster, ordered by id.
-
-        These are the leader-eligible nodes of the current epoch that are ready and not suspected. There are none until
-        the bootstrap is confirmed.
-        """
-        if not self.bootstrap_confirmed:
-            return ()
-        return tuple(
-            node
-            for _, node in sorted(self.all_nodes.items())
-            if node.status == "active"
-            and node.epoch == self.epoch
-            and node.leader_eligible
-            and not (node.joining or node.unready)
-        )
-
-    @property
-    def leader(self) -> Optional[Node]:
-        return None if self.leader_id is None else self.nodes.get(self.leader_id)
-
-    def _of_run(self, run: Optional[str]) -> "ClusterView":
-        """Removes the nodes of other runs, so that the application cannot take them for peers."""
-        if all(node.run == run for node in self.all_nodes.values()):
-            return self
-        nodes = {node.id: node for node in self.all_nodes.values() if node._is_visible_to(run)}
-        return replace(self, all_nodes=nodes, leader_id=self.leader_id if self.leader_id in nodes else None)
 
 
 class WatchListener:
@@ -291,7 +232,7 @@ class WatchStream:
         reads: Reads,
         on_change: Callable[[], None] = lambda: None,
         on_node: Optional[NodeObserver] = None,
-        view_filter: Callable[[ClusterView], ClusterView] = lambda view: view,
+        view_filter: Callable[[ClusterView, Optional[NodeChanges]], ClusterView] = lambda view, _: view,
     ) -> None:
         self.connections = calls.connections
         self.status = _Status()
@@ -372,12 +313,12 @@ class WatchStream:
             stamp = self._calls.connections.credentials._stamp_with_token()
             certificate = self._calls.connections.certificate_validity
             try:
-                for view, age in self._read_stream(can_resume, is_retry=failures > 0):
+                for view, changes, age in self._read_stream(can_resume, is_retry=failures > 0):
                     if self.status.outage is not None:
                         _log.info("The watch has reconnected to the gateway")
                     failures, can_resume = 0, True
                     # Listeners and iterators recognize an unchanged view by its identity.
-                    filtered = self.status.view if view is self.unfiltered_view else self._view_filter(view)
+                    filtered = self.status.view if view is self.unfiltered_view else self._view_filter(view, changes)
                     self.unfiltered_view = view
                     self._publish(_Status(filtered, time.monotonic() - age, age))
                 cause = GatewayError("the gateway closed the stream", "UNAVAILABLE")
@@ -406,8 +347,10 @@ class WatchStream:
             if stamp is not None and self._calls.connections.credentials._stamp_with_token() != stamp:
                 return
 
-    def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[tuple[ClusterView, float]]:
-        """Yields the view and its age after each message that completes or confirms it, until the stream closes."""
+    def _read_stream(
+        self, can_resume: bool, is_retry: bool
+    ) -> Iterator[tuple[ClusterView, Optional[NodeChanges], float]]:
+        """Yields the view, its changes and its age after each message that completes or confirms the view."""
         previous_view = self.unfiltered_view if can_resume else None
         request = pb.WatchNodesRequest()
         if previous_view is not None:
@@ -434,7 +377,7 @@ class WatchStream:
                     view = builder.apply(message)
                     self._calls.record_reply(connection, message)
                     if view is not None:
-                        yield view, age_of(message)
+                        yield view, builder.changes, age_of(message)
                     deadline = time.monotonic() + self._calls.timeout
                     if self._reads.leave_if_stale(connection, GatewayState.of(message), deadline):
                         reason = f"gateway {connection.target}: the state is stale; switching to another gateway"
@@ -484,6 +427,8 @@ class _ViewBuilder:
 
     def __init__(self, previous_view: Optional[ClusterView], on_node: Optional[NodeObserver] = None) -> None:
         self.view = previous_view
+        self.changes: Optional[NodeChanges] = None
+        """The changes between the preceding view and ``view``, or None if ``view`` is a snapshot."""
         self._on_node = on_node
         self._awaits_snapshot = previous_view is None
         self._parts: Dict[int, Node] = {}
@@ -516,7 +461,7 @@ class _ViewBuilder:
         self._parts.update((node.node_id, Node._of(node)) for node in part.nodes)
         if not part.complete:
             return
-        self._awaits_snapshot = False
+        self._awaits_snapshot, self.changes = False, None
         self.view = ClusterView(
             self._parts,
             _leader_id(part.leader),
@@ -542,35 +487,33 @@ class _ViewBuilder:
                 f"the last change in a response has revision {last},"
                 f" but the response itself reports revision {revision}"
             )
-        nodes = dict(view.all_nodes)
+        changes: Dict[int, Optional[Node]] = {}
+        fields: Dict[str, Any] = {"revision": revision}
         for message in messages:
             # A newer gateway may send other kinds of changes. They only advance the revision.
             kind = message.WhichOneof("change")
             if kind == "node":
-                self._set_node(nodes, message.node.node_id, Node._of(message.node))
+                node = Node._of(message.node)
+                self._set_node(changes, node.id, node)
             elif kind == "removed_node_id":
-                self._set_node(nodes, message.removed_node_id, None)
+                self._set_node(changes, message.removed_node_id, None)
             elif kind == "leader":
                 state = message.leader
-                view = replace(view, leader_id=_leader_id(state), term=state.term, conflict=LeaderConflict._of(state))
+                fields.update(leader_id=_leader_id(state), term=state.term, conflict=LeaderConflict._of(state))
             elif kind == "bootstrap":
                 state, holder = message.bootstrap, _bootstrap_node_id(message.bootstrap)
-                view = replace(
-                    view,
+                fields.update(
                     bootstrap_node_id=holder,
                     bootstrap_confirmed=state.confirmed,
                     epoch=state.epoch,
                     run=state.run or None,
                 )
-        self.view = replace(view, all_nodes=nodes, revision=revision)
+        self.view, self.changes = view._with_nodes(changes, **fields), changes
 
-    def _set_node(self, nodes: Dict[int, Node], node_id: int, node: Optional[Node]) -> None:
+    def _set_node(self, changes: Dict[int, Optional[Node]], node_id: int, node: Optional[Node]) -> None:
         if self._on_node is not None:
-            self._on_node(nodes.get(node_id), node)
-        if node is None:
-            nodes.pop(node_id, None)
-        else:
-            nodes[node_id] = node
+            self._on_node(changes.get(node_id, self._require_view().all_nodes.get(node_id)), node)
+        changes[node_id] = node
 
     def _check_progress(self, revision: Revision) -> None:
         current = self._require_view().revision

@@ -39,8 +39,9 @@ from ._epoch_file import EpochFile
 from ._model import ClusterStart, Health, Leadership, NodeList, Registration, Revision, Stats
 from ._peer_tls import PeerTls
 from ._session_events import SessionListener, SessionState
+from ._view import ClusterView
 from ._waiting import Wait, Wakeups
-from ._watch import ClusterView, Listener
+from ._watch import Listener
 
 __all__ = ["ClusterMember", "ClusterWatch", "GatewayClient", "NodeSession"]
 

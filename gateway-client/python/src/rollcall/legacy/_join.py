@@ -8,10 +8,10 @@ from typing import Optional
 from .._errors import EpochEndedError, GatewayError
 from .._member import ClusterMember
 from .._model import ClusterStart, Node, Registration
-from .._watch import ClusterView
+from .._view import ClusterView
 
 _MAX_LEADER_WAIT = 1.0
-_CRASH_DETECTION_TIME = 5.0  # This exceeds the defaults of stream-grace and of the next sweep together.
+_CRASH_DETECTION_TIME = 5.0  # This exceeds the defaults of stream-grace, the next sweep and a watch batch together.
 
 
 class LegacyJoin:
@@ -45,6 +45,7 @@ class LegacyJoin:
         except BaseException:
             member.close()
             raise
+        loop.lists_nodes = True  # A legacy node that repeats its registration reads its peers from the reply.
 
     def peek(self) -> Optional[ClusterStart]:
         """Returns the start that :meth:`wait_until_ready` would report now, if there is one."""
