@@ -144,7 +144,7 @@ final class AdsStream extends Watcher implements StreamObserver<DiscoveryRequest
         if (!reply.isReady() || !namespace.budget().tryAdmit(this)) {
             return false;
         }
-        Optional<Response> response = session.next(namespace.resources().get(state(), this::wakeAll));
+        Optional<Response> response = session.next(namespace.resources().get(state(), namespace::wakeStreams));
         if (response.isPresent()) {
             updateRetainedBytes();
             namespace.budget().reserve(this, response.get().size());

@@ -44,6 +44,11 @@ final class XdsNamespace {
         return resources;
     }
 
+    /** Wakes only the xDS streams, because waking the namespace's other watchers would cut their batches short. */
+    void wakeStreams() {
+        streams.forEach(AdsStream::wake);
+    }
+
     void opened(AdsStream stream) {
         streams.add(stream);
     }

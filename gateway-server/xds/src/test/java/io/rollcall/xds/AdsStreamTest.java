@@ -24,7 +24,9 @@ import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.watch.Feed;
+import io.rollcall.server.registry.watch.WatchThreads;
 import io.rollcall.server.testing.ManualCall;
+import io.rollcall.server.testing.ManualScheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
@@ -48,7 +50,7 @@ class AdsStreamTest {
     private final AtomicLong nanos = new AtomicLong(77);
     private final ManualScheduler timer = new ManualScheduler(nanos::get);
     private final Deque<Runnable> pool = new ArrayDeque<>();
-    private final Feed feed = new Feed(namespace -> 10, new Tenants(), pool::add, nanos::get);
+    private final Feed feed = new Feed(namespace -> 10, new Tenants(), new WatchThreads(pool::add, timer, nanos::get));
     private final AtomicLong retainedBytes = new AtomicLong();
     /**
      * An action that runs once, when the code under test next reads the clock. The thread pool's tasks read the clock

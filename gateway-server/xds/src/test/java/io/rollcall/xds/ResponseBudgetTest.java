@@ -2,6 +2,7 @@ package io.rollcall.xds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.testing.ManualScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -182,7 +182,7 @@ public record Diagnoses(
             return open.isEmpty() ? Diagnosis.UNSEEN : new Diagnosis(Stage.TOKEN, Optional.empty());
         }
         List<SessionEnd> ended = state.endedSessions().of(caller.node());
-        return !ended.isEmpty() && ended.get(0).reason() == SessionEnd.Reason.REMOVED
+        return !ended.isEmpty() && ended.get(0).reason().isRemoval()
                 ? Diagnosis.failed(
                         Stage.REGISTRATION, "the node has left or was evicted", "to rejoin, restart the node")
                 : new Diagnosis(Stage.REGISTRATION, Optional.empty());

@@ -79,7 +79,7 @@ public final class Draft {
 
     /** Removes and retires a live node that has lost its access, which does not prove that it has stopped (B4). */
     void lockOut(Node node, Instant now) {
-        drop(node, end(node, SessionEnd.Reason.REMOVED, true, null), now);
+        drop(node, end(node, SessionEnd.Reason.REVOKED, true, null), now);
     }
 
     private void drop(Node node, Optional<SessionEnd> ended, Instant now) {

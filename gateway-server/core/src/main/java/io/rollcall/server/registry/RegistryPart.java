@@ -9,6 +9,7 @@ import io.rollcall.server.registry.liveness.LeaseSweeper;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.server.registry.watch.StateAgeNotifier;
+import io.rollcall.server.registry.watch.WatchThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ public record RegistryPart(
         Leases leases = new Leases(ticker);
         LeaderClaims claims = new LeaderClaims();
         SplitDetector splits = new SplitDetector(ticker);
-        Feed feed = new Feed(maxWatchers, base.tenants(), base.threads().watchers, ticker);
+        Feed feed = new Feed(
+                maxWatchers, base.tenants(), new WatchThreads(base.threads().watchers, base.threads().timers, ticker));
         DuplicateNodeDetector duplicates = new DuplicateNodeDetector(base.alarms(), ticker);
         List<RegistryListener> listeners = new ArrayList<>(List.of(leases, claims, splits, feed, duplicates));
         listeners.addAll(otherListeners);

@@ -27,16 +27,24 @@ public record SessionEnd(
     }
 
     /**
-     * The reason why a session ended. Each value maps to the protocol's constant {@code SESSION_END_<name>}.
+     * The reason why a session ended. Each value maps to the protocol's constant {@code SESSION_END_<name>}, except that
+     * clients see a revocation as a removal.
      */
     public enum Reason {
         /** The node registered again with a new session. */
         REPLACED,
         /** The session's lease expired. */
         EXPIRED,
-        /** The node deregistered or reported a failure, or an operator removed it. */
+        /** The node deregistered or reported a failure, or an operator evicted it. */
         REMOVED,
+        /** An operator took away the node's access. */
+        REVOKED,
         /** The epoch of a legacy client ended, a recovery ended the member, or its bootstrap grant became void. */
-        RESET
+        RESET;
+
+        /** Returns whether the node or an operator ended the session on purpose, without starting another. */
+        public boolean isRemoval() {
+            return this == REMOVED || this == REVOKED;
+        }
     }
 }

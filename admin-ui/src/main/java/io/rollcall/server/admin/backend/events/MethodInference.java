@@ -5,7 +5,6 @@ import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
-import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,11 +34,7 @@ final class MethodInference {
             return next(changed.node());
         }
         if (change instanceof Change.NodeRemoved removed) {
-            return removed.ended()
-                            .filter(end -> end.reason() == SessionEnd.Reason.REMOVED)
-                            .isPresent()
-                    ? "RemoveNode"
-                    : "";
+            return removed.ended().filter(end -> end.reason().isRemoval()).isPresent() ? "RemoveNode" : "";
         }
         if (change instanceof Change.LeaderChanged changed) {
             boolean clearsConflict = leader != null

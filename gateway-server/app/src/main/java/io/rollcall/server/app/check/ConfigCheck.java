@@ -35,6 +35,7 @@ import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.cluster.pki.OwnCertificates;
 import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.watch.Feed;
+import io.rollcall.server.registry.watch.WatchThreads;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.tenant.enroll.Enrollment;
@@ -180,7 +181,7 @@ public final class ConfigCheck {
     /** Returns whether the xDS server is installed and can be loaded. */
     private boolean checkXds() {
         Ticker ticker = Ticker.disabledTicker();
-        Feed feed = new Feed(namespace -> 0, new Tenants(), idle, ticker);
+        Feed feed = new Feed(namespace -> 0, new Tenants(), new WatchThreads(idle, idle, ticker));
         try {
             return !XdsApi.find(new XdsContext(
                             feed,

@@ -74,10 +74,7 @@ public record AdmissionInterceptor(
                     withContext(contextWithCost, next));
         }
         CountedStream<Q, R> stream = CountedStream.of(call, headerSize(call, headers), calls, limits);
-        return start(
-                stream,
-                headers,
-                withContext(contextWithCost.withValue(CallMemory.KEY, stream::setRetainedBytes), next));
+        return start(stream, headers, withContext(contextWithCost.withValue(CallMemory.KEY, stream), next));
     }
 
     private static <Q, R> ServerCallHandler<Q, R> withContext(Context context, ServerCallHandler<Q, R> next) {

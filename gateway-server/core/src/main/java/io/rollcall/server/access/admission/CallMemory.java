@@ -25,4 +25,12 @@ public interface CallMemory {
      * @throws io.rollcall.server.base.error.RefusedException if the namespace would exceed its call memory quota
      */
     void setRetainedBytes(long bytes);
+
+    /**
+     * Returns the size in bytes to which the service should limit its next message, if it can split its output. That
+     * is {@code wanted}, unless the namespace's buffers are filling up. It is then a size that no quota refuses.
+     */
+    default int messageLimit(int wanted) {
+        return wanted;
+    }
 }

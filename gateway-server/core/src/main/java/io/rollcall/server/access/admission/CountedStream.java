@@ -18,7 +18,7 @@ import io.rollcall.server.base.error.RefusedException;
  *
  * <p>The service may send from any thread. Readiness is reported on the call's event loop.
  */
-final class CountedStream<Q, R> extends CountedCall<Q, R> {
+final class CountedStream<Q, R> extends CountedCall<Q, R> implements CallMemory {
     /**
      * Up to this many queued bytes are exempt from {@code Quotas.bufferedBytes}, because the fixed memory charge for
      * each open call already covers them. With this exemption, sending a heartbeat reply does not update the quota
@@ -70,8 +70,13 @@ final class CountedStream<Q, R> extends CountedCall<Q, R> {
         super.sendMessage(message);
     }
 
-    /** Sets how much memory, in bytes, the service holds for this stream. See {@link CallMemory}. */
-    synchronized void setRetainedBytes(long bytes) {
+    @Override
+    public int messageLimit(int wanted) {
+        return calls.hasAmpleRoomForReply(wanted, quotas) ? wanted : Math.min(wanted, SMALL_BYTES - PREFIX_BYTES);
+    }
+
+    @Override
+    public synchronized void setRetainedBytes(long bytes) {
         if (!isClosed) {
             calls.addRetainedBytes(bytes - retainedBytes, quotas);
             retainedBytes = bytes;

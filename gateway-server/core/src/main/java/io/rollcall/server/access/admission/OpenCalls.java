@@ -137,6 +137,15 @@ public final class OpenCalls {
     }
 
     /**
+     * Returns whether a reply would leave half of {@code Quotas.bufferedBytes} free, and fits the budget twice. Nothing
+     * is reserved, so the margins are for the replies of other threads.
+     */
+    boolean hasAmpleRoomForReply(long bytes, Quotas quotas) {
+        return buffered.get() + bytes <= quotas.bufferedBytes() / 2
+                && budget.hasRoomToOpen(2 * bytes * GatewayBudget.DIRECT_FACTOR);
+    }
+
+    /**
      * Reserves buffer space for an incomplete request, of which each byte costs the budget {@code budgetFactor}.
      *
      * @throws RefusedException if the namespace would exceed {@code Quotas.bufferedBytes}

@@ -155,6 +155,11 @@ public final class NamespaceBudget {
         return memory.tryAdd(0, 0, bytes);
     }
 
+    /** Returns whether {@link #tryOpen} would succeed now, without using the reserve for small tenants. */
+    public boolean hasRoomToOpen(long bytes) {
+        return memory.hasRoomToOpen(bytes);
+    }
+
     public void release(long bytes) {
         memory.add(0, 0, -bytes);
     }

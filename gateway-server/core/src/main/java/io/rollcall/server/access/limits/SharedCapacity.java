@@ -144,6 +144,12 @@ public final class SharedCapacity {
             return tryAdd(moreStored, 0, 0) && tryAdd(-moreStored, 0, 0);
         }
 
+        /** Returns whether the account could open this much more without the reserve. */
+        synchronized boolean hasRoomToOpen(long moreOpen) {
+            long growth = claim(0, 0, moreOpen) - claim(0, 0, 0);
+            return growth == 0 || claimed() + growth <= reserveStart();
+        }
+
         /** Adds amounts that cannot be refused, or releases negative ones. */
         synchronized void add(long moreStored, long morePrepaid, long moreOpen) {
             apply(moreStored, morePrepaid, moreOpen, claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0));

@@ -96,8 +96,10 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
         if (reason.filter(Reason.REPLACED::equals).isPresent()) {
             duplicates.recordStaleHeartbeat(namespace, id);
         }
-        SessionEnd ended =
-                reason.map(it -> SessionEnd.valueOf("SESSION_END_" + it.name())).orElse(SessionEnd.SESSION_END_UNKNOWN);
+        SessionEnd ended = reason.map(it -> it.isRemoval()
+                        ? SessionEnd.SESSION_END_REMOVED
+                        : SessionEnd.valueOf("SESSION_END_" + it.name()))
+                .orElse(SessionEnd.SESSION_END_UNKNOWN);
         return response(state).setStatus("not_found").setEnded(ended).build();
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.server.api.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.rollcall.server.access.admission.CallMemory;
 import io.rollcall.server.api.registry.EncodedEntries;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
@@ -28,13 +29,22 @@ final class WatchMessages implements WatchSink {
     private static final int MAX_MESSAGE_BYTES = 16 << 10;
     private static final int MAX_FIRST_MESSAGE_BYTES = 2 << 10;
 
+    /** An upper bound on the size of the fields around a message's changes. */
+    private static final int ENVELOPE_BYTES = 128;
+
     private final ServerCallStreamObserver<EncodedReply> stream;
     private final WatchService service;
     private final NamespaceName namespace;
+    private final CallMemory memory;
     private boolean isFirst = true;
 
-    WatchMessages(ServerCallStreamObserver<EncodedReply> stream, WatchService service, NamespaceName namespace) {
+    WatchMessages(
+            ServerCallStreamObserver<EncodedReply> stream,
+            CallMemory memory,
+            WatchService service,
+            NamespaceName namespace) {
         this.stream = stream;
+        this.memory = memory;
         this.service = service;
         this.namespace = namespace;
     }
@@ -65,11 +75,15 @@ final class WatchMessages implements WatchSink {
 
     @Override
     public LogEntry changes(List<LogEntry> entries) {
+        // All watchers receive a batch at the same time. Full messages could then exceed the namespace's quota of
+        // buffered bytes, which would close the streams.
+        int limit =
+                entries.size() == 1 ? maxBytes() : memory.messageLimit(maxBytes() + ENVELOPE_BYTES) - ENVELOPE_BYTES;
         EncodedEntries changes = new EncodedEntries();
         LogEntry last = entries.get(0);
         for (LogEntry entry : entries) {
             byte[] change = service.changes().encoded(namespace, entry);
-            if (changes.size() > 0 && changes.size() + change.length > maxBytes()) {
+            if (changes.size() > 0 && changes.size() + change.length > limit) {
                 break;
             }
             changes.add(change, 0, change.length);

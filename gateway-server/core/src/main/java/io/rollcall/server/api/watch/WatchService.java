@@ -3,6 +3,7 @@ package io.rollcall.server.api.watch;
 import com.google.common.primitives.Longs;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.rollcall.server.access.admission.CallMemory;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
@@ -41,10 +42,9 @@ public record WatchService(
         NamespaceName namespace = caller.namespace();
         ServerCallStreamObserver<EncodedReply> stream = (ServerCallStreamObserver<EncodedReply>) reply;
         CompletableFuture<NamespaceState> state = awaitState(request, registry.of(namespace));
-        Function<NamespaceState, Subscription> subscribe = reached -> feed.subscribe(
-                namespace,
-                resumePoint(request, namespace, reached, caller),
-                new WatchMessages(stream, this, namespace));
+        WatchMessages messages = new WatchMessages(stream, CallMemory.current(), this, namespace);
+        Function<NamespaceState, Subscription> subscribe =
+                reached -> feed.subscribe(namespace, resumePoint(request, namespace, reached, caller), messages);
         CompletableFuture<Subscription> subscribed = state.isDone()
                 ? CompletableFuture.completedFuture(subscribe.apply(state.join()))
                 : state.thenApplyAsync(subscribe, feed.pool());

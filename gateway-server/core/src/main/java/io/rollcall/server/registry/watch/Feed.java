@@ -1,6 +1,5 @@
 package io.rollcall.server.registry.watch;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.rollcall.server.base.error.Refusal;
@@ -41,25 +40,22 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private final long maxBytes;
     private final ToIntFunction<NamespaceName> maxWatchers;
     private final long idleNanos;
-    private final Executor pool;
-    private final Ticker ticker;
+    private final WatchThreads threads;
 
     /**
      * Creates a feed that retains the latest {@link RegistryStore#RETAINED_ENTRIES} changes of each namespace, up to
      * {@link RegistryStore#RETAINED_BYTES} bytes. Idle watchers receive a progress notification about every 15 s.
      *
      * @param maxWatchers returns the maximum number of watchers for a namespace
-     * @param pool the executor that sends messages; it must accept tasks until the registry is closed
      */
-    public Feed(ToIntFunction<NamespaceName> maxWatchers, Tenants tenants, Executor pool, Ticker ticker) {
+    public Feed(ToIntFunction<NamespaceName> maxWatchers, Tenants tenants, WatchThreads threads) {
         this(
                 RegistryStore.RETAINED_ENTRIES,
                 RegistryStore.RETAINED_BYTES,
                 maxWatchers,
                 tenants,
                 PROGRESS_INTERVAL,
-                pool,
-                ticker);
+                threads);
     }
 
     public Feed(
@@ -68,15 +64,13 @@ public final class Feed implements RegistryListener, AutoCloseable {
             ToIntFunction<NamespaceName> maxWatchers,
             Tenants tenants,
             Duration idle,
-            Executor pool,
-            Ticker ticker) {
+            WatchThreads threads) {
         this.maxEntries = maxEntries;
         this.maxBytes = maxBytes;
         this.maxWatchers = maxWatchers;
         this.tenants = tenants;
         this.idleNanos = idle.toNanos();
-        this.pool = pool;
-        this.ticker = ticker;
+        this.threads = threads;
     }
 
     @Override
@@ -88,10 +82,9 @@ public final class Feed implements RegistryListener, AutoCloseable {
                         namespace,
                         state,
                         entries,
-                        maxEntries,
-                        current -> Math.min(maxBytes, shareOf(namespace, current)),
+                        current -> new HistorySize(maxEntries, Math.min(maxBytes, shareOf(namespace, current))),
                         () -> maxWatchers.applyAsInt(namespace),
-                        pool));
+                        threads));
     }
 
     private long shareOf(NamespaceName namespace, NamespaceState state) {
@@ -167,7 +160,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     }
 
     private void notifyProgress(long minIdleNanos) {
-        long now = ticker.read();
+        long now = threads.ticker().read();
         histories.values().forEach(history -> history.watchers()
                 .forEach(watcher -> watcher.notifyProgress(now, minIdleNanos)));
     }
@@ -182,12 +175,12 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     /** Returns the executor that sends messages. */
     public Executor pool() {
-        return pool;
+        return threads.pool();
     }
 
     /** Adds a watcher. Nothing is sent until the caller invokes {@link Watcher#wake} on the returned subscription. */
     public Subscription subscribe(NamespaceName namespace, ResumePoint from, WatchSink sink) {
-        Subscription subscription = new Subscription(of(namespace), from, sink, ticker);
+        Subscription subscription = new Subscription(of(namespace), from, sink, threads.ticker());
         subscription.start();
         return subscription;
     }

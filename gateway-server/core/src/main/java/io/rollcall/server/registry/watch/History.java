@@ -9,14 +9,14 @@ import io.rollcall.server.registry.NamespaceState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,10 +34,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Both the number of changes and their total size are bounded. The oldest changes are dropped first.
  *
- * <p>The registry's writer thread calls {@link #append}, which copies a batch of changes into the ring and submits a
- * single task to the thread pool, regardless of the number of watchers. That task submits one sending task per
- * {@value #GROUP_SIZE} watchers. Any thread may read the history. The namespace state and the ring are updated
- * atomically, so a watcher cannot miss a change when switching from a snapshot to the later changes.
+ * <p>The registry's writer thread calls {@link #append}, which copies a commit's changes into the ring. When
+ * {@link Batching} flushes them, a single task is submitted to the thread pool, regardless of the number of watchers.
+ * That task submits one sending task per {@value #GROUP_SIZE} watchers. Batching only delays this wake-up, so a watcher
+ * that runs for another reason, such as a new one, still receives the latest change (R1).
+ *
+ * <p>Any thread may read the history. The namespace state and the ring are updated atomically, so a watcher cannot miss
+ * a change when switching from a snapshot to the later changes.
  */
 final class History {
     private static final Logger log = LoggerFactory.getLogger(History.class);
@@ -46,70 +49,99 @@ final class History {
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
     private final NamespaceName namespace;
-    private final Executor pool;
+    private final WatchThreads threads;
     private final IntSupplier maxWatchers;
-    private final @Nullable LogEntry[] ring;
-    private final ToLongFunction<NamespaceState> maxBytes;
+    private final Function<NamespaceState, HistorySize> maxSize;
     private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
 
     private NamespaceState state; // guarded by this, as are the following fields
-    private long compactedRevision;
-    private long bytes;
+    private ChangeRing ring;
+    private final Batching batching;
+    private boolean isFlushScheduled;
     private @Nullable RefusedException closeReason;
 
     /**
      * @param entries the most recent changes; the last one has the revision of {@code state}
-     * @param capacity the maximum number of retained changes
-     * @param maxBytes the maximum total size of the retained changes
+     * @param maxSize returns how many changes to retain for a state
      */
     History(
             NamespaceName namespace,
             NamespaceState state,
             List<LogEntry> entries,
-            int capacity,
-            ToLongFunction<NamespaceState> maxBytes,
+            Function<NamespaceState, HistorySize> maxSize,
             IntSupplier maxWatchers,
-            Executor pool) {
+            WatchThreads threads) {
         this.namespace = namespace;
         this.state = state;
-        this.compactedRevision = state.revision() - entries.size();
-        this.ring = new LogEntry[capacity];
-        this.maxBytes = maxBytes;
-        entries.forEach(this::retain);
-        trim();
+        this.ring = new ChangeRing(state.revision() - entries.size());
+        this.batching = new Batching(threads.ticker());
+        this.maxSize = maxSize;
         this.maxWatchers = maxWatchers;
-        this.pool = pool;
+        this.threads = threads;
+        entries.forEach(ring::add);
+        trim();
     }
 
     void append(NamespaceState after, List<LogEntry> entries) {
-        synchronized (this) {
-            long last = state.revision();
-            for (LogEntry entry : entries) {
-                if (entry.revision() != ++last) {
-                    log.atError()
-                            .addKeyValue("namespace", namespace)
-                            .log(
-                                    "the watch history received revision {} but expected {}; all watchers must resync",
-                                    entry.revision(),
-                                    last);
-                    break;
-                }
-                retain(entry);
-            }
-            if (last != after.revision()) {
-                compactTo(after.revision());
-            }
-            state = after;
-            trim();
+        if (record(after, entries)) {
+            scheduleWakeAll();
         }
-        scheduleWakeAll();
     }
 
-    /** Schedules a task that sends pending messages to all watchers. Never blocks. */
-    void scheduleWakeAll() {
+    /** Adds a commit, and returns whether the watchers must be woken now. */
+    private synchronized boolean record(NamespaceState after, List<LogEntry> entries) {
+        retain(entries);
+        state = after;
+        if (ring.lastRevision() != after.revision()) {
+            // An erasure skips revisions, so no watcher can catch up from an earlier one.
+            ring = new ChangeRing(after.revision());
+            batching.flush();
+            return true;
+        }
+        long delay = batching.add(entries, watchers.size(), maxSize.apply(after));
+        trim();
+        if (delay == 0) {
+            batching.flush();
+        } else if (!isFlushScheduled) {
+            threads.timers().schedule(this::flushDueBatch, delay, TimeUnit.NANOSECONDS);
+            isFlushScheduled = true;
+        }
+        return delay == 0;
+    }
+
+    private void retain(List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
+            long expected = ring.lastRevision() + 1;
+            if (entry.revision() != expected) {
+                log.atError()
+                        .addKeyValue("namespace", namespace)
+                        .log(
+                                "the watch history received revision {} but expected {}; all watchers must resync",
+                                entry.revision(),
+                                expected);
+                return;
+            }
+            ring.add(entry);
+        }
+    }
+
+    /** Drops the oldest changes until the others fit. */
+    synchronized void trim() {
+        ring.trimTo(maxSize.apply(state).plus(batching.headroom()));
+    }
+
+    private synchronized void flushDueBatch() {
+        isFlushScheduled = false;
+        if (batching.hasWaitingChanges()) {
+            batching.flush();
+            scheduleWakeAll();
+        }
+    }
+
+    private void scheduleWakeAll() {
         if (isWakeScheduled.compareAndSet(false, true)) {
-            pool.execute(this::wakeAll);
+            pool().execute(this::wakeAll);
         }
     }
 
@@ -118,34 +150,7 @@ final class History {
     }
 
     Executor pool() {
-        return pool;
-    }
-
-    private void retain(LogEntry entry) {
-        compactTo(entry.revision() - ring.length);
-        ring[slot(entry.revision())] = entry;
-        bytes += entry.estimatedBytes();
-    }
-
-    /** Drops the oldest changes until the others fit. */
-    synchronized void trim() {
-        long limit = maxBytes.applyAsLong(state);
-        while (bytes > limit && compactedRevision < state.revision()) {
-            compactTo(compactedRevision + 1);
-        }
-    }
-
-    private void compactTo(long revision) {
-        // An erasure can skip any number of revisions, so visit each slot at most once.
-        compactedRevision = Math.max(compactedRevision, revision - ring.length);
-        for (; compactedRevision < revision; compactedRevision++) {
-            int oldest = slot(compactedRevision + 1);
-            LogEntry entry = ring[oldest];
-            if (entry != null) {
-                bytes -= entry.estimatedBytes();
-                ring[oldest] = null;
-            }
-        }
+        return threads.pool();
     }
 
     /**
@@ -169,7 +174,7 @@ final class History {
 
     private void run(List<Watcher> group) {
         if (!group.isEmpty()) {
-            pool.execute(() -> group.forEach(this::runOne));
+            pool().execute(() -> group.forEach(this::runOne));
         }
     }
 
@@ -193,19 +198,12 @@ final class History {
      *     Optional itself is empty if the requested changes are no longer retained.
      */
     synchronized Optional<List<LogEntry>> after(long revision, int limit) {
-        if (revision < compactedRevision) {
-            return Optional.empty();
-        }
-        List<LogEntry> entries = new ArrayList<>();
-        for (long next = revision + 1; next <= state.revision() && entries.size() < limit; next++) {
-            entries.add(Objects.requireNonNull(ring[slot(next)]));
-        }
-        return Optional.of(entries);
+        return retainsChangesAfter(revision) ? Optional.of(ring.after(revision, limit)) : Optional.empty();
     }
 
     /** Returns whether all changes after the given revision are still retained. */
     synchronized boolean retainsChangesAfter(long revision) {
-        return revision >= compactedRevision;
+        return revision >= ring.compactedRevision();
     }
 
     /**
@@ -239,9 +237,5 @@ final class History {
             closeReason = refusal;
         }
         watchers.forEach(watcher -> watcher.stop(refusal));
-    }
-
-    private int slot(long revision) {
-        return (int) (revision % ring.length);
     }
 }

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * The base class for streams that send a namespace's changes to a client. A watcher counts against
  * {@code Quotas.watchers} until it is stopped.
  *
- * <p>Sending is scheduled after every change in the namespace, and whenever any thread calls {@link #wake}. Messages
- * are sent on the {@link Feed}'s thread pool, by one thread at a time.
+ * <p>Sending is scheduled when {@link Batching} flushes the namespace's changes, and whenever any thread calls
+ * {@link #wake}. Messages are sent on the {@link Feed}'s thread pool, by one thread at a time.
  */
 public abstract class Watcher {
     private static final Logger log = LoggerFactory.getLogger(Watcher.class);
@@ -68,11 +68,6 @@ public abstract class Watcher {
         if (signal()) {
             history.pool().execute(this::run);
         }
-    }
-
-    /** Schedules a task that sends pending messages to all watchers of the namespace. Never blocks. */
-    protected final void wakeAll() {
-        history.scheduleWakeAll();
     }
 
     /**

@@ -2,7 +2,6 @@ package io.rollcall.server.tenant.deletion;
 
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.registry.health.Issue;
@@ -90,7 +89,7 @@ public final class IdleRule {
         private boolean mayBeRunning(int node) {
             return cluster.state().endedSessions().of(NodeId.of(node)).stream()
                     .limit(1)
-                    .anyMatch(end -> end.reason() != SessionEnd.Reason.REMOVED || end.expiredMember() != null);
+                    .anyMatch(end -> !end.reason().isRemoval() || end.expiredMember() != null);
         }
     }
 

@@ -192,7 +192,7 @@ public final class IdentityCollector {
             latest.put(key, new Sighting(size, cutOffAt));
 
             List<SessionEnd> ended = nodes.endedSessions().of(id);
-            boolean hasLeft = ended.isEmpty() || ended.get(0).reason() == SessionEnd.Reason.REMOVED;
+            boolean hasLeft = ended.isEmpty() || ended.get(0).reason().isRemoval();
             if (nodes.live(id).isEmpty()
                     && (hasLeft || now - cutOffAt > RETURN_NANOS || identity.state(clock.instant()) == State.EXPIRED)) {
                 gone.add(identity);

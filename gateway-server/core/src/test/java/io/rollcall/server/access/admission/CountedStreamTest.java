@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.config.TestSettings;
@@ -18,7 +19,10 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a stream's queued messages count against the quotas. */
 class CountedStreamTest {
@@ -97,6 +101,26 @@ class CountedStreamTest {
         stream.sendMessage(new Bytes(MAX_BUFFERED_BYTES - CountedStream.SMALL_BYTES - 10));
         assertThat(probe.isRefused()).isFalse();
         stream.onClosed();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000000000, 100000", "8000000, 1000000000"})
+    void w3_messagesWithinTheirLimit_areNeverRefused_byTheQuotaOrTheBudget(long heapBytes, int quotaBytes) {
+        OpenCalls shared = new OpenCalls(new GatewayBudget(heapBytes, 1).of(new NamespaceName("alpha")));
+        Quotas quotas = TestQuotas.withCallLimits(TestSettings.DEFAULTS, 1_000, 1L << 30, quotaBytes);
+        Transport stalled = new Transport();
+        List<CountedStream<Object, Object>> streams = Stream.generate(
+                        () -> CountedStream.of(stalled, 0, shared, quotas))
+                .limit(100)
+                .toList();
+        List<Integer> limits = new ArrayList<>();
+        for (CountedStream<Object, Object> stream : streams) {
+            int limit = stream.messageLimit(16_000);
+            limits.add(limit);
+            stream.sendMessage(new Bytes(limit));
+        }
+        assertThat(stalled.closes).isEmpty();
+        assertThat(limits).startsWith(16_000).endsWith(1_019);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Context;
+import io.rollcall.server.access.admission.CallMemory;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
@@ -22,9 +23,11 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.server.registry.watch.QueueingExecutor;
+import io.rollcall.server.registry.watch.WatchThreads;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.ManualCall;
+import io.rollcall.server.testing.ManualScheduler;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
@@ -54,8 +57,13 @@ class WatchStreamTest {
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final Feed feed =
-            new Feed(100, Long.MAX_VALUE, namespace -> 1, new Tenants(), Duration.ofSeconds(15), pool, ticker);
+    private final Feed feed = new Feed(
+            100,
+            Long.MAX_VALUE,
+            namespace -> 1,
+            new Tenants(),
+            Duration.ofSeconds(15),
+            new WatchThreads(pool, new ManualScheduler(ticker), ticker));
     private final ManualCall<EncodedReply, WatchNodesResponse> client = new ManualCall<>(WatchStreamTest::parse);
     private Registry registry;
     private WatchService service;
@@ -157,6 +165,28 @@ class WatchStreamTest {
         client.resumeReading();
         pool.runAll();
         assertThat(events()).containsExactly(EventCase.SNAPSHOT, EventCase.CHANGES);
+    }
+
+    @Test
+    void w3_whileBuffersAreShort_aBatchIsSplitIntoSmallMessages() {
+        for (int node = 1; node <= 40; node++) {
+            register(node, "");
+        }
+        CallMemory scarce = new CallMemory() {
+            @Override
+            public void setRetainedBytes(long bytes) {}
+
+            @Override
+            public int messageLimit(int wanted) {
+                return 1_000;
+            }
+        };
+        Context.current().withValue(CallMemory.KEY, scarce).run(() -> watch(after(0)));
+
+        assertThat(client.responses).allMatch(response -> response.getSerializedSize() <= 1_000);
+        assertThat(client.responses)
+                .last()
+                .returns(registry.of(ALPHA).state().revision(), WatchNodesResponse::getRevision);
     }
 
     /**

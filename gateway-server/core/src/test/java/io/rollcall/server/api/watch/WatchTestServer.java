@@ -34,6 +34,7 @@ import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.server.registry.watch.Replay;
+import io.rollcall.server.registry.watch.WatchThreads;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -47,8 +48,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -58,7 +59,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class WatchTestServer implements AutoCloseable {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
 
-    private final ExecutorService pool = Executors.newFixedThreadPool(2);
+    private final ScheduledExecutorService pool = Executors.newScheduledThreadPool(2);
     private final Leases leases = new Leases(System::nanoTime);
     private final RegistryMessages messages = new RegistryMessages(leases, Clock.systemUTC());
     private final ChangeRecorder recorder = new ChangeRecorder();
@@ -92,8 +93,7 @@ final class WatchTestServer implements AutoCloseable {
                 namespace -> 100,
                 new Tenants(),
                 Duration.ofSeconds(15),
-                pool,
-                System::nanoTime);
+                new WatchThreads(pool, pool, System::nanoTime));
         registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
                 new DiscardingAuditSink(),

@@ -138,7 +138,7 @@ final class SimulatedSession {
     private void onHeartbeat(HeartbeatReply reply) {
         isCalling = false;
         SessionEnd.Reason reason = reply.ended().orElse(SessionEnd.Reason.EXPIRED);
-        isEvicted = reason == SessionEnd.Reason.REPLACED || reason == SessionEnd.Reason.REMOVED;
+        isEvicted = reason == SessionEnd.Reason.REPLACED || reason.isRemoval();
         hasEpochEnded = reason == SessionEnd.Reason.RESET && memberOfEpoch != 0;
         if (!reply.isLive() || latest == null || reply.epoch() > latest.epoch()) {
             incarnation = random.nextLong();

@@ -7,12 +7,14 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.Draft;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.RemoveNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,9 @@ import java.util.Optional;
 /** A fake namespace. A test creates changes one at a time and publishes them to a {@link Feed}. */
 final class FeedNamespaceFixture {
     static final NamespaceName NAME = new NamespaceName("alpha");
+    /** The approximate size in bytes of one change in these tests. */
+    static final int CHANGE_BYTES = 256 + 56 + 8;
+
     private static final int NODES = 7;
 
     private final Feed feed;
@@ -71,6 +76,17 @@ final class FeedNamespaceFixture {
     FeedNamespaceFixture raiseEpoch() {
         return add(new Change.BootstrapChanged(
                 state.revision() + 1, new Bootstrap(state.bootstrap().epoch() + 1, null, false, false, null)));
+    }
+
+    FeedNamespaceFixture changeLeader() {
+        return add(new Change.LeaderChanged(state.revision() + 1, state.leader()));
+    }
+
+    FeedNamespaceFixture remove(int id, RemoveNode.Kind kind) {
+        Draft draft = new Draft(state);
+        new RemoveNode(NodeId.of(id), id, kind, "", Instant.EPOCH).decide(draft);
+        draft.entries().forEach(entry -> add(entry.change()));
+        return this;
     }
 
     /** Simulates a bug by advancing the revision without publishing the change. */

@@ -10,6 +10,7 @@ import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.testing.FakeFreshness;
+import io.rollcall.server.testing.ManualScheduler;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,9 +23,6 @@ import org.junit.jupiter.api.Test;
 /** Tests the messages that watchers receive. The test controls the history, the executor and the clock. */
 class FeedTest {
     private static final int MAX_ENTRIES = 16;
-    /** The approximate size in bytes of one change in these tests. */
-    private static final int CHANGE_BYTES = 256 + 56 + 8;
-
     private static final long MAX_BYTES = Long.MAX_VALUE;
     private static final int MAX_WATCHERS = 3;
     private static final Duration IDLE = Duration.ofSeconds(15);
@@ -32,8 +30,8 @@ class FeedTest {
 
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
-    private final Feed feed =
-            new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
+    private final WatchThreads threads = new WatchThreads(pool, new ManualScheduler(ticker), ticker);
+    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, threads);
     private final FeedNamespaceFixture alpha = new FeedNamespaceFixture(feed);
 
     private Subscription watch(ResumePoint from, RecordingSink sink) {
@@ -86,7 +84,7 @@ class FeedTest {
     @Test
     void w1_afterARestart_aWatcherCanResumeFromRetainedChanges() {
         alpha.change(8);
-        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
+        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, threads);
         alpha.restoreInto(restarted, 5);
         for (long seen = 0; seen <= 8; seen++) {
             RecordingSink sink = new RecordingSink();
@@ -238,8 +236,13 @@ class FeedTest {
      */
     @Test
     void w1_theHistory_isBoundedBySize_andDropsTheOldestFirst() {
-        Feed small =
-                new Feed(MAX_ENTRIES, 4L * CHANGE_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
+        Feed small = new Feed(
+                MAX_ENTRIES,
+                4L * FeedNamespaceFixture.CHANGE_BYTES,
+                namespace -> MAX_WATCHERS,
+                new Tenants(),
+                IDLE,
+                threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(small);
         beta.change(10);
         for (long seen = 0; seen <= 10; seen++) {
@@ -259,7 +262,7 @@ class FeedTest {
 
     @Test
     void i4_anIdleHistory_shrinksWhenNamespacesAreAdded() {
-        Feed shared = new Feed(namespace -> MAX_WATCHERS, new Tenants(), pool, ticker);
+        Feed shared = new Feed(namespace -> MAX_WATCHERS, new Tenants(), threads);
         new FeedNamespaceFixture(shared).change(1_000);
         History history = shared.of(FeedNamespaceFixture.NAME);
         assertThat(history.retainsChangesAfter(0)).isTrue();
@@ -278,7 +281,7 @@ class FeedTest {
      */
     @Test
     void w1_aChangeLargerThanTheHistory_causesAResync() {
-        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, new Tenants(), IDLE, pool, ticker);
+        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, new Tenants(), IDLE, threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(tiny);
         RecordingSink sink = new RecordingSink();
         tiny.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), sink).wake();
@@ -386,7 +389,7 @@ class FeedTest {
     /** Uses so many watchers that the work of sending to them is split across several thread pool tasks. */
     @Test
     void w1_manyWatchers_allReceiveAChange() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, pool, ticker);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 100);
         beta.change(1);
@@ -396,7 +399,7 @@ class FeedTest {
 
     @Test
     void aStreamThatFailsToClose_doesNotAffectOtherWatchers() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, pool, ticker);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 20);
         RecordingSink broken = sinks.get(0);
@@ -556,7 +559,7 @@ class FeedTest {
     @Test
     void i4_aTeamsNamespaces_shrinkOnlyItsOwnHistories_includingAnAdoptedOne() {
         Tenants tenants = new Tenants();
-        Feed shared = new Feed(namespace -> MAX_WATCHERS, tenants, pool, ticker);
+        Feed shared = new Feed(namespace -> MAX_WATCHERS, tenants, threads);
         new FeedNamespaceFixture(shared).change(1_000);
         History history = shared.of(FeedNamespaceFixture.NAME);
         for (int number = 1; number < 1_000; number++) {

@@ -1,4 +1,4 @@
-package io.rollcall.xds;
+package io.rollcall.server.testing;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import java.util.ArrayList;
@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * A scheduler that starts no tasks on its own. Calling {@link #run} runs the tasks that are due, on the calling thread.
  */
-final class ManualScheduler extends ScheduledThreadPoolExecutor {
+public final class ManualScheduler extends ScheduledThreadPoolExecutor {
     private final Ticker ticker;
     private final List<Task> tasks = new ArrayList<>();
 
     private record Task(Runnable task, long due) {}
 
-    ManualScheduler(Ticker ticker) {
+    public ManualScheduler(Ticker ticker) {
         super(0);
         this.ticker = ticker;
     }
@@ -27,7 +27,7 @@ final class ManualScheduler extends ScheduledThreadPoolExecutor {
         return null; // No caller uses the future.
     }
 
-    void run() {
+    public void run() {
         List<Task> due = tasks.stream()
                 .filter(scheduled -> scheduled.due() <= ticker.read())
                 .toList();

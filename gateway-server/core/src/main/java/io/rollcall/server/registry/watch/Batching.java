@@ -1,0 +1,107 @@
+package io.rollcall.server.registry.watch;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.rollcall.server.base.error.TokenBuckets;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.SessionEnd;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Decides when a namespace's changes are flushed to its watchers (W3). A message costs far more CPU time than a change
+ * within it, and each flush is one message per watcher. After a flush, further changes therefore wait for a
+ * millisecond per watcher. With 1,000 watchers:
+ *
+ * <pre>
+ *   0.0 s   a node changes after a quiet period, and the change is flushed at once
+ *   0.3 s   a node changes, and the change waits
+ *   0.6 s   another node changes, and that change waits too
+ *   1.0 s   both are flushed in one message
+ *   1.2 s   the leader changes, which is flushed at once, together with any changes that wait
+ * </pre>
+ *
+ * <p>Not thread-safe.
+ */
+final class Batching {
+    /** Up to this many watchers receive every change at once. */
+    static final int MAX_UNBATCHED_WATCHERS = 32;
+
+    private static final Duration INTERVAL_PER_WATCHER = Duration.ofMillis(1);
+    private static final Duration MAX_INTERVAL = Duration.ofSeconds(5);
+
+    // Any member can report a leader. Without a limit, a flapping election would turn batching off.
+    private static final int URGENT_BURST = 5;
+    private static final Duration URGENT_REFILL = Duration.ofSeconds(2);
+
+    private final Ticker ticker;
+    private final Bucket urgentFlushes;
+    private long flushedAt;
+    private HistorySize waiting = HistorySize.ZERO;
+    private HistorySize largestBatch = HistorySize.ZERO;
+
+    Batching(Ticker ticker) {
+        this.ticker = ticker;
+        this.urgentFlushes = TokenBuckets.of(URGENT_BURST, 1, URGENT_REFILL, ticker);
+        this.flushedAt = ticker.read() - MAX_INTERVAL.toNanos();
+    }
+
+    /**
+     * Adds the changes of a commit to the current batch.
+     *
+     * @param retained the most that the namespace's history retains
+     * @return the time in nanoseconds after which the caller must {@link #flush}, or 0 if it must do so now
+     */
+    long add(List<LogEntry> entries, int watchers, HistorySize retained) {
+        long delay = flushedAt + intervalNanos(watchers) - ticker.read();
+        if (delay <= 0) {
+            largestBatch = waiting;
+            return 0;
+        }
+        HistorySize batch = waiting.plus(HistorySize.of(entries));
+        if (entries.stream().anyMatch(Batching::isRevocation)
+                || batch.reachesHalfOf(retained)
+                || (entries.stream().anyMatch(Batching::isUrgent) && urgentFlushes.tryConsume(1))) {
+            return 0;
+        }
+        waiting = batch;
+        largestBatch = largestBatch.max(batch);
+        return delay;
+    }
+
+    boolean hasWaitingChanges() {
+        return waiting.entries() > 0;
+    }
+
+    /** Records that the watchers are being woken, which starts the next interval. */
+    void flush() {
+        flushedAt = ticker.read();
+        waiting = HistorySize.ZERO;
+    }
+
+    /**
+     * Returns how much the history must retain beyond its limit, which is less than half of that limit. Otherwise a
+     * large commit could push the delayed changes out before they are sent, and every watcher would have to resync.
+     */
+    HistorySize headroom() {
+        return largestBatch;
+    }
+
+    private static long intervalNanos(int watchers) {
+        return watchers <= MAX_UNBATCHED_WATCHERS
+                ? 0
+                : Math.min(watchers * INTERVAL_PER_WATCHER.toNanos(), MAX_INTERVAL.toNanos());
+    }
+
+    private static boolean isRevocation(LogEntry entry) {
+        return entry.change()
+                .ended()
+                .filter(end -> end.reason() == SessionEnd.Reason.REVOKED)
+                .isPresent();
+    }
+
+    private static boolean isUrgent(LogEntry entry) {
+        return entry.change() instanceof Change.LeaderChanged || entry.change() instanceof Change.BootstrapChanged;
+    }
+}
