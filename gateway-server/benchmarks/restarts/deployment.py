@@ -1,4 +1,4 @@
-"""The gateways and the nodes of one build, for restarts.py."""
+"""The gateways and the nodes of one build, for restarts.py and crowd.py."""
 
 import contextlib
 import json
@@ -56,6 +56,11 @@ class Process(subprocess.Popen):
             raise RuntimeError(f"a process exited with {self.wait()}; see {self._log}")
         return line
 
+    def request(self, line):
+        """Sends a line to the process, and returns its reply."""
+        print(line, file=self.stdin, flush=True)
+        return self.read_line()
+
     def cpu_seconds(self):
         return time.clock_gettime(~self.pid << 3 | 2)  # The clock ID that clock_getcpuclockid(3) would return.
 
@@ -94,52 +99,54 @@ class Fleet(Process):
 
         A node is back if it has had a heartbeat acknowledged, and if its watch, if any, is connected.
         """
-        print(since, file=self.stdin, flush=True)
-        return tuple(map(int, self.read_line().split()))
+        return tuple(map(int, self.request(since).split()))
 
 
 class Deployment(contextlib.ExitStack):
     """An installation with default settings. Its processes end with a ``with`` block, and its files remain."""
 
-    def __init__(self, checkout, directory, gateways=1):
+    def __init__(self, checkout, directory, gateways=1, namespaces=NAMESPACES, nodes_each=NODES_EACH, first_gateway=0):
+        """A gateway's number determines its ports, so concurrent deployments must differ in ``first_gateway``."""
         super().__init__()
         self.directory = directory
         self._release = checkout / "target/bench-release"
+        self.client_jar = self._release / "lib/rollcall.jar"
         self._config = directory / "config"
-        self._gateways = range(gateways)
-        self._nodes = [directory / f"nodes/{number}" for number in range(NODES)]
+        self._gateways = range(first_gateway, first_gateway + gateways)
+        self._namespaces, self._nodes_each = namespaces, nodes_each
+        self.nodes = [directory / f"nodes/{number}" for number in range(namespaces * nodes_each)]
         self._environment = {
             "PATH": os.environ["PATH"],
             "PYTHONPATH": f"{checkout}/gateway-client/python/src",
             "PYTHONDONTWRITEBYTECODE": "1",
         }
 
-    def start_gateways(self):
+    def start_gateways(self, *options):
         """Starts without a CPU limit. The first call installs the gateways and enrolls the nodes."""
         is_new = not self.directory.exists()
         if is_new:
             (self.directory / "nodes").mkdir(parents=True)
-            paths = ("--dir", self._config, "--data-dir", self.directory / "data-0")
+            paths = ("--dir", self._config, "--data-dir", self.directory / f"data-{self._gateways[0]}")
             self._run(self._release / "bin/rollcall-gateway", "init", "--dns-name", "localhost", *paths)
         if len(self._gateways) > 1:
             self._start_etcd()
-        gateways = [self.start_gateway(number) for number in self._gateways]
+        gateways = [self.start_gateway(number, options) for number in self._gateways]
         if is_new:
             self._enroll()
         return gateways
 
-    def start_gateway(self, number=0):
+    def start_gateway(self, number=0, options=()):
         """Returns when the gateway is ready."""
         port = node_port(number)
         command = [self._release / "bin/rollcall-gateway", "serve", f"--config={self._config}/gateway.yaml"]
         command += ["--host=0.0.0.0", f"--port={port}", f"--enroll-port={port + 1}", f"--console-port={8443 + number}"]
-        command += [f"--data-dir={self.directory}/data-{number}"]
+        command += [f"--data-dir={self.directory}/data-{number}", *options]
         if len(self._gateways) > 1:
             addresses = ",".join(f"localhost:{node_port(other)}" for other in self._gateways)
             command += ["--store=etcd", "--etcd-endpoints=localhost:2379", f"--etcd-ca={self._config}/etcd.pem"]
             command += [f"--peer-port={port + 2}", "--advertise-host=localhost", f"--public-addresses={addresses}"]
             command += [f"--enroll-addresses=localhost:{node_port(0) + 1}"]
-        gateway = self._start(Process, f"gateway-{number}", command, [GATEWAY_CORE])
+        gateway = self.start(Process, f"gateway-{number}", command, [GATEWAY_CORE])
         while not gateway.read_line().startswith("Gateway ready"):
             pass
         return gateway
@@ -153,23 +160,24 @@ class Deployment(contextlib.ExitStack):
         command = ["etcd", f"--data-dir={self.directory}/etcd", f"--listen-client-urls={url}"]
         command += [f"--advertise-client-urls={url}", "--enable-grpc-gateway=false"]
         command += [f"--cert-file={certificate}", f"--key-file={key}"]
-        self._start(Process, "etcd", command, [GATEWAY_CORE])
+        self.start(Process, "etcd", command, [GATEWAY_CORE])
 
     def _enroll(self):
         tokens = []
-        for number in range(NAMESPACES):
+        for number in range(self._namespaces):
             name = f"tenant-{number}"
             self._post("namespaces", {"name": name})
-            request = {"node_ids": f"1-{NODES_EACH}", "max_uses": NODES_EACH}
-            tokens += [self._post(f"namespaces/{name}/join-tokens", request)["token"]] * NODES_EACH
+            request = {"node_ids": f"1-{self._nodes_each}", "max_uses": self._nodes_each}
+            tokens += [self._post(f"namespaces/{name}/join-tokens", request)["token"]] * self._nodes_each
         file = self.directory / "enroll.txt"
-        file.write_text("".join(f"{token} {node}\n" for token, node in zip(tokens, self._nodes)))
+        file.write_text("".join(f"{token} {node}\n" for token, node in zip(tokens, self.nodes)))
         self._run(sys.executable, HERE / "fleet.py", "enroll", file)
 
     def _post(self, path, body):
         secret = json.loads((self._config / "admin.json").read_text())["token"]
         headers = {"Authorization": f"Bearer {secret}", "Content-Type": "application/json"}
-        request = urllib.request.Request(f"https://localhost:8443/api/v1/{path}", json.dumps(body).encode(), headers)
+        url = f"https://localhost:{8443 + self._gateways[0]}/api/v1/{path}"
+        request = urllib.request.Request(url, json.dumps(body).encode(), headers)
         tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self._config / "ca.pem"))
         with urllib.request.build_opener(urllib.request.ProxyHandler({}), tls).open(request) as response:
             return json.load(response)
@@ -177,23 +185,24 @@ class Deployment(contextlib.ExitStack):
     def start_fleet(self, kind, numbers):
         """Starts the nodes with the given numbers. ``kind`` is java, python or legacy."""
         file = self.directory / f"{kind}-{numbers[0]}.txt"
-        file.write_text("".join(f"{self._targets(number)} {self._nodes[number]}\n" for number in numbers))
+        file.write_text("".join(f"{self._targets(number)} {self.nodes[number]}\n" for number in numbers))
         if kind == "java":
             # Real nodes have a CPU each. These share one, which the optimizing compiler must not occupy.
             options = ["-XX:TieredStopAtLevel=1", "-Xms4g", "-XX:+UseTransparentHugePages"]
-            options += ["-cp", self._release / "lib/rollcall.jar"]
+            options += ["-cp", self.client_jar]
             command = ["java", *options, HERE / "Fleet.java", file]
         else:
             command = [sys.executable, HERE / "fleet.py", kind, file]
-        return self._start(Fleet, kind, command, CLIENT_CORES)
+        return self.start(Fleet, kind, command, CLIENT_CORES)
 
     def _targets(self, node):
         return ",".join(f"127.1.{node // 250}.{node % 250 + 1}:{node_port(number)}" for number in self._gateways)
 
     def certificates(self):
-        return {(node / "cert.pem").read_bytes() for node in self._nodes}
+        return {(node / "cert.pem").read_bytes() for node in self.nodes}
 
-    def _start(self, kind, name, command, cores):
+    def start(self, kind, name, command, cores):
+        """Starts a process of the class ``kind``, which logs to a file with the given name."""
         return self.enter_context(kind(command, cores, self.directory / f"{name}.log", self._environment))
 
     def _run(self, *command):

@@ -23,6 +23,7 @@ import io.rollcall.etcd.WatchResponse;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.v1.RegisterNodeRequest;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,14 @@ final class Etcd implements WatchClient {
         return Pattern.compile(File.pathSeparator)
                 .splitAsStream(path)
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, NAME)));
+    }
+
+    /** Returns the first line of {@code etcd --version}. */
+    static String version() throws IOException {
+        try (BufferedReader output =
+                new ProcessBuilder(NAME, "--version").start().inputReader()) {
+            return output.lines().findFirst().orElseThrow(() -> new IOException("etcd printed no version"));
+        }
     }
 
     static ServerProcess start(Path certs, Path dataDir) throws IOException {

@@ -84,6 +84,7 @@ public final class Main {
             case "lists" -> new ListBenchmark(testbed).measure();
             case "registrations" -> new RegistrationBenchmark(testbed).measure();
             case "watches" -> new WatchBenchmark(testbed).measure();
+            case "watchers" -> new WatchBenchmark(testbed).measureManyWatchers();
             case "starts" -> new StartupBenchmark(testbed).measure();
             case "connections" -> new ConnectionBenchmark(testbed).measure();
             case "memory" -> new MemoryBenchmark(testbed).measure();

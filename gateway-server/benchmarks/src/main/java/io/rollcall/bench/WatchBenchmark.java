@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -16,69 +17,116 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Measures how a server delivers changes to many watchers. Each watcher has its own connection. The gateway is compared
  * with three other servers: a build from another checkout (the baseline), a minimal gRPC server ({@link CeilingServer})
- * that sends equally large messages, and etcd.
+ * that sends equally large messages, and etcd. A server may send several changes in one message, so all figures count
+ * changes.
  */
 record WatchBenchmark(Testbed testbed) {
-    private static final int WATCHERS = 100;
     private static final int PUBLISHERS = 64; // They share the watchers' connections.
-    private static final int CHANGES_PER_SECOND = 50;
-    private static final Duration RAMP_UP = Duration.ofMillis(500);
-    private static final Duration WARM_UP = Duration.ofSeconds(30);
-    private static final Duration MEASUREMENT_TIME = Duration.ofMillis(2_500);
+    private static final Workload FEW =
+            new Workload(100, 50, Duration.ofSeconds(30), Duration.ofMillis(500), Duration.ofMillis(2_500), 6);
+    private static final Workload MANY =
+            new Workload(1_000, 10, Duration.ofSeconds(70), Duration.ofMillis(1_500), Duration.ofSeconds(8), 3);
+
+    /** @param rampUp the unmeasured start of each round, which must be longer than the time between two batches */
+    private record Workload(
+            int watchers, int changesPerSecond, Duration warmUp, Duration rampUp, Duration roundTime, int rounds) {}
 
     void measure() throws Exception {
-        List<Target> gateways = testbed.startGateways(WATCHERS, Nodes.UNRESTRICTED);
+        List<Target> gateways = testbed.startGateways(FEW.watchers(), Nodes.UNRESTRICTED);
         WatchNodesResponse message = GatewayWatchClient.captureMessage(
                 testbed.certs(), gateways.get(0).server().port());
-        Map<Target, Watchers> servers = new LinkedHashMap<>();
-        gateways.forEach(gateway -> servers.put(gateway, new Watchers(new GatewayWatchClient())));
-        servers.put(testbed.startCeiling(WATCHERS, 0), new Watchers(new CeilingWatchClient(message)));
-        testbed.startEtcd(WATCHERS).ifPresent(etcd -> servers.put(etcd, new Watchers(new Etcd())));
-        for (Map.Entry<Target, Watchers> server : servers.entrySet()) {
-            server.getValue().open(server.getKey().nodes());
-        }
-        Comparison.warmUp(servers.keySet(), WARM_UP, (target, time) -> Objects.requireNonNull(servers.get(target))
-                .run(target, time, Samples.DISCARDED));
-        Comparison comparison = new Comparison();
+        Map<Target, Watchers> servers = watchGateways(gateways, FEW);
+        Target ceiling = testbed.startCeiling(FEW.watchers(), 0);
+        servers.put(ceiling, new Watchers(ceiling, new CeilingWatchClient(message), FEW));
+        addEtcd(servers, FEW);
+        Comparison.warmUp(servers.keySet(), FEW.warmUp(), (target, time) -> Objects.requireNonNull(servers.get(target))
+                .run(time, Samples.DISCARDED));
+        compare(servers, FEW);
+    }
 
+    /** Omits the ceiling, which sends one message per change, and so is no bound for a gateway that sends batches. */
+    void measureManyWatchers() throws Exception {
+        Map<Target, Watchers> servers = watchGateways(testbed.startGateways(MANY.watchers(), Nodes.UNRESTRICTED), MANY);
+        // At this low rate a JVM warms up slowly, so the gateways do so at the same time. etcd needs only the ramp-up.
+        ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
+        try {
+            servers.values().forEach(watchers -> watchers.publishOn(publisher));
+            addEtcd(servers, MANY);
+            Thread.sleep(MANY.warmUp().toMillis());
+        } finally {
+            publisher.shutdownNow();
+        }
+        compare(servers, MANY);
+    }
+
+    private static Map<Target, Watchers> watchGateways(List<Target> gateways, Workload workload)
+            throws IOException, InterruptedException {
+        Map<Target, Watchers> servers = new LinkedHashMap<>();
+        for (Target gateway : gateways) {
+            servers.put(gateway, new Watchers(gateway, new GatewayWatchClient(), workload));
+        }
+        return servers;
+    }
+
+    private void addEtcd(Map<Target, Watchers> servers, Workload workload) throws IOException, InterruptedException {
+        Optional<Target> etcd = testbed.startEtcd(workload.watchers());
+        if (etcd.isPresent()) {
+            System.out.println(Etcd.version());
+            servers.put(etcd.get(), new Watchers(etcd.get(), new Etcd(), workload));
+        }
+    }
+
+    private static void compare(Map<Target, Watchers> servers, Workload workload) throws Exception {
+        Comparison comparison = new Comparison();
         servers.forEach((target, watchers) ->
-                comparison.add(target.name(), samples -> watchers.run(target, MEASUREMENT_TIME, samples)));
+                comparison.add(target.name(), samples -> watchers.run(workload.roundTime(), samples)));
         comparison
-                .run()
-                .print("Delivering " + CHANGES_PER_SECOND + " changes per second to each of " + WATCHERS + " watchers");
+                .run(workload.rounds())
+                .print("Delivering " + workload.changesPerSecond() + " changes per second to each of "
+                        + workload.watchers() + " watchers");
     }
 
     /** The watchers of one server. */
     private static final class Watchers {
+        private final Target target;
         private final WatchClient client;
+        private final Workload workload;
         private final DeliveryRecorder deliveries = new DeliveryRecorder();
 
-        Watchers(WatchClient client) {
+        /** Registers the target's nodes, and opens a watch for each. */
+        Watchers(Target target, WatchClient client, Workload workload) throws IOException, InterruptedException {
+            this.target = target;
             this.client = client;
+            this.workload = workload;
+            target.nodes().register((channel, node) -> client.publish(channel, node, DeliveryRecorder.now()));
+            target.nodes().channels().forEach(channel -> client.watch(channel, deliveries));
         }
 
-        void open(Nodes nodes) throws IOException, InterruptedException {
-            nodes.register((channel, node) -> client.publish(channel, node, DeliveryRecorder.now()));
-            nodes.channels().forEach(channel -> client.watch(channel, deliveries));
-        }
-
-        /** Publishes changes for the given time, and measures their delivery. */
-        void run(Target target, Duration time, Samples samples) throws IOException, InterruptedException {
+        /** Publishes changes until the executor is shut down. */
+        void publishOn(ScheduledExecutorService publisher) {
             AtomicInteger turn = new AtomicInteger();
             Runnable publish = () -> {
                 int index = turn.getAndIncrement() % PUBLISHERS;
                 client.publish(target.nodes().channels().get(index), index + 1, DeliveryRecorder.now());
             };
+            publisher.scheduleAtFixedRate(publish, 0, 1_000_000 / workload.changesPerSecond(), TimeUnit.MICROSECONDS);
+        }
+
+        /** Publishes changes for the given time, and measures their delivery. */
+        void run(Duration time, Samples samples) throws IOException, InterruptedException {
             ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
             try {
-                publisher.scheduleAtFixedRate(publish, 0, 1_000_000 / CHANGES_PER_SECOND, TimeUnit.MICROSECONDS);
-                Thread.sleep(RAMP_UP.toMillis());
+                publishOn(publisher);
+                Thread.sleep(workload.rampUp().toMillis());
                 deliveries.reset();
                 long before = target.server().cpuMicros();
                 Thread.sleep(time.toMillis());
                 long cpu = target.server().cpuMicros() - before;
                 List<Long> delays = deliveries.delays();
+                double seconds = time.toMillis() / 1e3;
                 samples.add("CPU per delivered change, µs", (double) cpu / delays.size());
+                samples.add("CPU, % of a core", cpu / 1e4 / seconds);
+                samples.add("changes per second and watcher", delays.size() / seconds / workload.watchers());
                 samples.add("p99 delivery latency, ms", delays.get((int) (delays.size() * 0.99)) / 1e6);
             } finally {
                 publisher.shutdownNow();
