@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from ._session import NodeSession
     from ._session_events import SessionListener, SessionState
     from ._view import ClusterView
-from ._watch import ClusterWatch, WatchListener
+    from ._watch import ClusterWatch, WatchListener
 
 __all__ = [
     "ClusterMember",
