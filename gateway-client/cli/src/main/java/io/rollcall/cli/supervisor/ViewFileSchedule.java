@@ -18,10 +18,19 @@ final class ViewFileSchedule {
         if (written == null) {
             return true;
         }
-        boolean isUrgent = isServerStarting
+        if (view.revision().equals(written.revision())) {
+            return false;
+        }
+        return uptime.compareTo(pauseEnd) >= 0
+                || isServerStarting
                 || view.epoch() != written.epoch()
-                || !view.leaderId().equals(written.leaderId());
-        return !view.revision().equals(written.revision()) && (isUrgent || uptime.compareTo(pauseEnd) >= 0);
+                || !view.leaderId().equals(written.leaderId())
+                || hasRemoval(written, view);
+    }
+
+    /** A revocation must not wait (W3), and a view does not distinguish it from other removals of a live node. */
+    private static boolean hasRemoval(ClusterView before, ClusterView after) {
+        return !after.allNodes().keySet().containsAll(before.nodes().keySet());
     }
 
     void recordWrite(ClusterView view, Duration uptime) {

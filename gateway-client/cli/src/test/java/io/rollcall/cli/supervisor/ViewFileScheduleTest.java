@@ -36,9 +36,24 @@ class ViewFileScheduleTest {
                 .isEqualTo(isDue);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"a join, 0, 101, false", "a removal, 1, 100, true", "a removal and a join, 1, 101, true"})
+    void w3_aNodeThatMayHaveBeenRevoked_leavesTheFileAtOnce(String situation, int fromId, int toId, boolean isDue) {
+        ViewFileSchedule schedule = new ViewFileSchedule();
+        schedule.recordWrite(view(1, 1, 1), Duration.ZERO);
+
+        assertThat(schedule.isDue(view(2, 1, 1, fromId, toId), Duration.ZERO, false))
+                .as(situation)
+                .isEqualTo(isDue);
+    }
+
     private static ClusterView view(long revision, int leader, long epoch) {
+        return view(revision, leader, epoch, 0, 100);
+    }
+
+    private static ClusterView view(long revision, int leader, long epoch, int fromId, int toId) {
         SortedMap<Integer, Node> nodes = new TreeMap<>();
-        for (int id = 0; id < 100; id++) {
+        for (int id = fromId; id < toId; id++) {
             nodes.put(id, Replies.node(NodeInfo.newBuilder().setNodeId(id).build()));
         }
         return new ClusterView(
