@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -58,7 +59,7 @@ final class History {
     private NamespaceState state; // guarded by this, as are the following fields
     private ChangeRing ring;
     private final Batching batching;
-    private boolean isFlushScheduled;
+    private OptionalLong flushDeadline = OptionalLong.empty();
     private @Nullable RefusedException closeReason;
 
     /**
@@ -103,9 +104,8 @@ final class History {
         trim();
         if (delay == 0) {
             batching.flush();
-        } else if (!isFlushScheduled) {
-            threads.timers().schedule(this::flushDueBatch, delay, TimeUnit.NANOSECONDS);
-            isFlushScheduled = true;
+        } else {
+            scheduleFlush(delay);
         }
         return delay == 0;
     }
@@ -131,8 +131,20 @@ final class History {
         ring.trimTo(maxSize.apply(state).plus(batching.headroom()));
     }
 
-    private synchronized void flushDueBatch() {
-        isFlushScheduled = false;
+    /** The interval shrinks when watchers leave, so a flush that is already scheduled may come too late. */
+    private void scheduleFlush(long delayNanos) {
+        long deadline = threads.ticker().read() + delayNanos;
+        if (flushDeadline.isEmpty() || deadline - flushDeadline.getAsLong() < 0) {
+            threads.timers().schedule(() -> flushDueBatch(deadline), delayNanos, TimeUnit.NANOSECONDS);
+            flushDeadline = OptionalLong.of(deadline);
+        }
+    }
+
+    private synchronized void flushDueBatch(long deadline) {
+        if (!flushDeadline.equals(OptionalLong.of(deadline))) {
+            return; // An earlier flush has replaced this one.
+        }
+        flushDeadline = OptionalLong.empty();
         if (batching.hasWaitingChanges()) {
             batching.flush();
             scheduleWakeAll();

@@ -56,6 +56,21 @@ class BatchingTest {
     }
 
     @Test
+    void w3_afterMostWatchersHaveLeft_aChangeWaitsOnlyForTheRemainingOnes() {
+        beginBatch(WATCHERS, Limit.ENTRIES);
+        List<Subscription> leaving = Stream.generate(
+                        () -> feed.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), new RecordingSink()))
+                .limit(900)
+                .toList();
+        alpha.change(1);
+        leaving.forEach(Subscription::stop);
+
+        alpha.change(1);
+        elapse(WATCHERS);
+        assertThat(unsent()).isZero();
+    }
+
+    @Test
     void w3_aSmallCluster_neverWaits() {
         beginBatch(Batching.MAX_UNBATCHED_WATCHERS, Limit.ENTRIES);
         alpha.change(1);
