@@ -42,7 +42,7 @@ final class Channels {
         return builder(certs, namespace, node, port).build();
     }
 
-    private static ManagedChannel withToken(NettyChannelBuilder builder, Path credentials) throws IOException {
+    static ManagedChannel withToken(NettyChannelBuilder builder, Path credentials) throws IOException {
         Metadata headers = new Metadata();
         headers.put(
                 AUTHORIZATION,
@@ -51,7 +51,7 @@ final class Channels {
                 .build();
     }
 
-    private static Path credentials(Path certs, String namespace, int node) {
+    static Path credentials(Path certs, String namespace, int node) {
         return certs.resolve(namespace).resolve("node-" + node);
     }
 
@@ -62,7 +62,7 @@ final class Channels {
                 : builder;
     }
 
-    private static NettyChannelBuilder builder(Path credentials, Path certs, int port) throws IOException {
+    static NettyChannelBuilder builder(Path credentials, Path certs, int port) throws IOException {
         return NettyChannelBuilder.forAddress("localhost", port)
                 .sslContext(GrpcSslContexts.forClient()
                         .trustManager(certs.resolve("gateway/ca.pem").toFile())

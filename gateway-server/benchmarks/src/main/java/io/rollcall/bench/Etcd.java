@@ -101,24 +101,23 @@ final class Etcd implements WatchClient {
                 port);
     }
 
-    /**
-     * Returns the command-line options for a gateway that uses etcd as its store. The options set a long etcd lease
-     * TTL. With this TTL, gateways wait six minutes before they rebalance namespaces, so the first gateway keeps all
-     * namespaces even after a second gateway has started.
-     */
-    static List<String> gatewayClusterOptions(Path certs, int port) {
+    /** Returns the command-line options for a gateway that uses etcd as its store, and finds its namespaces there. */
+    static List<String> gatewayClusterOptions(Path certs, int port) throws IOException {
         EtcdAddress address = address(certs, port);
-        List<String> options = new ArrayList<>(Nodes.LONG_TIMEOUTS);
-        options.addAll(List.of(
+        return List.of(
+                "--config="
+                        + Files.writeString(certs.resolve("gateway-on-etcd.yaml"), settingsWithoutNamespaces(certs)),
                 "--store=etcd",
                 "--etcd-endpoints=" + address.members().get(0),
                 "--etcd-prefix=" + PREFIX,
                 "--etcd-ca=" + address.ca().orElseThrow(),
                 "--etcd-certificate=" + address.certificate().orElseThrow(),
                 "--etcd-key-file=" + address.key().orElseThrow(),
-                "--cluster-lease-ttl=1m",
-                "--peer-port=0"));
-        return options;
+                "--peer-port=0");
+    }
+
+    static String settingsWithoutNamespaces(Path certs) throws IOException {
+        return Files.readString(certs.resolve("gateway.yaml")).replaceFirst("(?ms)^namespaces:.*", "");
     }
 
     static EtcdAddress address(Path certs, int port) {

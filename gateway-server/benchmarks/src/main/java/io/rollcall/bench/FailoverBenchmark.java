@@ -55,11 +55,12 @@ record FailoverBenchmark(Build build, Path certs, Path scratch) {
             int port = closer.register(Etcd.start(certs, Files.createTempDirectory(scratch, "etcd")))
                     .port();
             Path filled = PrefilledStore.create(scratch, NAMESPACES, NODES / NAMESPACES.size());
-            String settings = Files.readString(certs.resolve("gateway.yaml")).replaceFirst("(?ms)^namespaces:.*", "");
-            importNamespaces(filled, settings);
+            importNamespaces(filled, Etcd.settingsWithoutNamespaces(certs));
             PrefilledStore.copyToEtcd(filled, Etcd.address(certs, port));
             List<String> options = new ArrayList<>(Etcd.gatewayClusterOptions(certs, port));
-            options.add("--config=" + Files.writeString(certs.resolve("gateway-on-etcd.yaml"), settings));
+            options.addAll(Nodes.LONG_TIMEOUTS);
+            // With this TTL, gateways wait six minutes before they rebalance, so the first one keeps all namespaces.
+            options.add("--cluster-lease-ttl=1m");
             ServerProcess owner = closer.register(
                     ServerProcess.gateway(build, certs, Files.createTempDirectory(scratch, "takeovers"), options));
             for (int round = 1; round <= ROUNDS; round++) {

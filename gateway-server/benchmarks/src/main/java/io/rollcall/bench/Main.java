@@ -25,8 +25,8 @@ public final class Main {
      * Runs the selected benchmarks. The working directory must be the root of the checkout. The arguments are:
      *
      * <ol>
-     * <li>a directory with certificates for nodes 1 to 10,000 of the namespace "bench", and for node 1 of the namespace
-     *     "quiet"
+     * <li>a directory with certificates for nodes 1 to 10,000 of the namespace "bench", and for nodes 1 to 5 of the
+     *     namespace "quiet"
      * <li>a scratch directory for the servers' files
      * <li>a comma-separated list of benchmark names
      * <li>optionally, the path of another checkout to compare with, which must already be built
@@ -89,6 +89,7 @@ public final class Main {
             case "connections" -> new ConnectionBenchmark(testbed).measure();
             case "memory" -> new MemoryBenchmark(testbed).measure();
             case "scale" -> new ScaleBenchmark(testbed).measure();
+            case "limit" -> LimitBenchmark.measure(testbed);
             case "failover" ->
                 new FailoverBenchmark(testbed.builds().get(0), testbed.certs(), testbed.scratch()).measure();
             case "floods" -> new FloodBenchmark(testbed).measure();

@@ -44,9 +44,10 @@ final class Nodes implements Closeable {
     static final List<String> UNRESTRICTED =
             Stream.concat(LONG_TIMEOUTS.stream(), UNLIMITED_RATES.stream()).toList();
 
+    static final long INCARNATION = 1;
+
     private static final int BATCH_SIZE = 32;
     private static final int CALL_TIMEOUT_SECONDS = 120;
-    private static final long INCARNATION = 1;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
 

@@ -1,0 +1,158 @@
+package io.rollcall.bench;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.GetStatsRequest;
+import io.rollcall.v1.GetStatsResponse;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The {@link LightMember}s of one namespace, which share an event loop. Must be used by one thread. */
+final class LightCluster implements Closeable {
+    /** How long the Java client waits at most for a gateway that has restarted. Netty's default is 10 s. */
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(2);
+
+    /** Without a small window, a frozen member would accept far more than the buffer of an unreachable socket holds. */
+    private static final int FREEZING_WINDOW_BYTES = 64 << 10;
+
+    private final String namespace;
+    private final boolean freezes;
+    private final EventLoopGroup loop;
+    private final List<LightMember> members = new ArrayList<>();
+    private final Multiset<String> events = ConcurrentHashMultiset.create();
+    private int live;
+
+    /** @param freezes whether the members that fail keep their connections open */
+    LightCluster(Path certs, String namespace, int size, List<Integer> ports, boolean freezes) throws IOException {
+        this.namespace = namespace;
+        this.freezes = freezes;
+        loop = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory(namespace, true), EpollIoHandler.newFactory());
+        live = size;
+        for (int id = 1; id <= size; id++) {
+            List<ManagedChannel> channels = new ArrayList<>();
+            for (int port : ports) {
+                channels.add(open(certs, id, port));
+            }
+            members.add(new LightMember(id, channels, loop, events));
+        }
+    }
+
+    private ManagedChannel open(Path certs, int id, int port) throws IOException {
+        // The gateway schedules handshakes by source address, so each member has its own.
+        int network = namespace.equals(Bystander.NAMESPACE) ? 2 : 1;
+        SocketAddress source = new InetSocketAddress("127." + network + "." + id / 256 + "." + id % 256, 0);
+        Path credentials = Channels.credentials(certs, namespace, id);
+        NettyChannelBuilder builder = Channels.builder(credentials, certs, port)
+                .eventLoopGroup(loop)
+                .channelFactory(() -> newSocket(source))
+                .offloadExecutor(loop)
+                .disableRetry();
+        if (freezes && id > live / 2) {
+            builder.flowControlWindow(FREEZING_WINDOW_BYTES);
+        }
+        return Channels.withToken(builder, credentials);
+    }
+
+    private static Channel newSocket(SocketAddress source) {
+        Channel socket = new EpollSocketChannel();
+        socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void connect(
+                    ChannelHandlerContext context, SocketAddress remote, SocketAddress local, ChannelPromise promise) {
+                context.connect(remote, source, promise);
+            }
+
+            /** The TLS handler reads its timeout just after its first write. */
+            @Override
+            public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
+                context.write(data, promise);
+                SslHandler tls = context.pipeline().get(SslHandler.class);
+                if (tls != null) {
+                    tls.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT.toMillis());
+                    context.pipeline().remove(this);
+                }
+            }
+        });
+        return socket;
+    }
+
+    /** Starts the members at a fixed rate, and returns immediately. */
+    void join(int perSecond) {
+        for (int index = 0; index < members.size(); index++) {
+            members.get(index).joinAfter(Duration.ofSeconds(index).dividedBy(perSecond));
+        }
+    }
+
+    void failHalf() {
+        live = members.size() / 2;
+        members.subList(live, members.size()).forEach(freezes ? LightMember::freeze : LightMember::crash);
+    }
+
+    /**
+     * Returns the members that have not failed, in the order of their IDs.
+     *
+     * @throws IOException if one of them has expired
+     */
+    List<LightMember> live() throws IOException {
+        List<LightMember> running = members.subList(0, live);
+        long expired = running.stream().filter(LightMember::hasExpired).count();
+        if (expired > 0) {
+            throw new IOException(expired + " live members of the namespace " + namespace + " have expired");
+        }
+        return running;
+    }
+
+    /**
+     * Returns whether exactly the live members are active, and each has the latest revision and has had a heartbeat
+     * acknowledged after the given {@link System#nanoTime}.
+     */
+    boolean hasSettledSince(long time) throws IOException, InterruptedException {
+        if (!live().stream().allMatch(member -> member.isAliveSince(time))) {
+            return false;
+        }
+        CompletableFuture<GetStatsResponse> reply =
+                members.get(0).call(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance());
+        Nodes.await(reply);
+        GetStatsResponse stats = reply.join();
+        return stats.getActiveNodes() == live && stats.getSuspectedNodes() == 0 && hasSeen(stats.getRevision());
+    }
+
+    boolean hasSeen(long revision) throws IOException {
+        return live().stream().allMatch(member -> member.hasSeen(revision));
+    }
+
+    /** Returns the resyncs and refusals since the previous call. */
+    Multiset<String> takeEvents() {
+        Multiset<String> taken = HashMultiset.create(events);
+        taken.forEachEntry(events::remove);
+        return taken;
+    }
+
+    @Override
+    public void close() {
+        members.forEach(LightMember::crash);
+        loop.shutdownGracefully().awaitUninterruptibly();
+    }
+}
