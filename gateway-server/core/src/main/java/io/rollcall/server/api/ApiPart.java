@@ -80,6 +80,7 @@ public final class ApiPart {
         base.lifecycle().register(metrics);
         nodePort = new NodePort(base, service, xds, access, quotas, registry, forwarding, serving, metrics, audit);
         base.lifecycle().register(nodePort);
+        nodes.feed().paceBy(nodePort.eventLoops()::whenCaughtUp);
         enrollPort = new EnrollPort(base.config(), tenants.enrollment());
         fileExpiry = new FileExpiry(
                 base.config(),

@@ -16,8 +16,10 @@ import io.rollcall.server.registry.RetainedHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -41,6 +43,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private final ToIntFunction<NamespaceName> maxWatchers;
     private final long idleNanos;
     private final WatchThreads threads;
+    private final SendScheduler scheduler;
 
     /**
      * Creates a feed that retains the latest {@link RegistryStore#RETAINED_ENTRIES} changes of each namespace, up to
@@ -71,6 +74,17 @@ public final class Feed implements RegistryListener, AutoCloseable {
         this.tenants = tenants;
         this.idleNanos = idle.toNanos();
         this.threads = threads;
+        this.scheduler = new SendScheduler(tenants, threads.pool(), threads.ticker());
+    }
+
+    /**
+     * Makes a tenant with many pending messages wait for the transport between its turns.
+     *
+     * @param transport returns a future that completes when the event loops have handled the messages queued so far.
+     *     That future must not wait for any client (W2)
+     */
+    public void paceBy(Supplier<CompletableFuture<?>> transport) {
+        scheduler.paceBy(transport);
     }
 
     @Override
@@ -84,7 +98,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
                         entries,
                         current -> new HistorySize(maxEntries, Math.min(maxBytes, shareOf(namespace, current))),
                         () -> maxWatchers.applyAsInt(namespace),
-                        threads));
+                        new WatchThreads(scheduler.newExecutor(namespace), threads.timers(), threads.ticker())));
     }
 
     private long shareOf(NamespaceName namespace, NamespaceState state) {

@@ -1,0 +1,128 @@
+package io.rollcall.server.registry.watch;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Tenant;
+import io.rollcall.server.base.identity.Tenants;
+import io.rollcall.server.base.threads.CatchAll;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Divides the threads that send to watchers among the tenants, and keeps those threads from outrunning the event loops
+ * (I4). Thread-safe.
+ *
+ * <p>Queuing a message is much faster than encrypting and writing it. If a namespace queued a message for each of its
+ * thousands of watchers at once, the heartbeats of all tenants would wait behind them, and the messages would exhaust
+ * the namespace's own limit on unread replies. A tenant therefore runs one task at a time. When it
+ * has used up a turn, the tenant releases its thread until the loops have written the messages and read their input.
+ */
+final class SendScheduler {
+    /** Enough to queue a few hundred messages. A task is never interrupted. */
+    static final Duration TURN = Duration.ofMillis(2);
+
+    private static final Logger log = LoggerFactory.getLogger(SendScheduler.class);
+
+    private final Tenants tenants;
+    private final Executor pool;
+    private final Ticker ticker;
+
+    /**
+     * The namespaces that have tasks, in the order of their turns. A tenant has an entry while it runs, or waits for a
+     * thread or for the loops. Guarded by {@code this}, as are the namespaces' tasks.
+     */
+    private final Map<Tenant, Queue<NamespaceQueue>> waiting = new HashMap<>();
+
+    private volatile Supplier<CompletableFuture<?>> whenWritten = () -> CompletableFuture.completedFuture(null);
+
+    SendScheduler(Tenants tenants, Executor pool, Ticker ticker) {
+        this.tenants = tenants;
+        this.pool = pool;
+        this.ticker = ticker;
+    }
+
+    /** See {@link Feed#paceBy}. */
+    void paceBy(Supplier<CompletableFuture<?>> transport) {
+        whenWritten = transport;
+    }
+
+    /** Returns an executor that starts the namespace's tasks in the order of their submission. */
+    Executor newExecutor(NamespaceName namespace) {
+        NamespaceQueue queue = new NamespaceQueue();
+        return task -> {
+            Tenant tenant = tenants.of(namespace);
+            if (add(tenant, queue, task)) {
+                pool.execute(() -> runTurn(tenant));
+            }
+        };
+    }
+
+    /** Returns whether the tenant was idle, in which case the caller must start its turn. */
+    private synchronized boolean add(Tenant tenant, NamespaceQueue queue, Runnable task) {
+        queue.tasks.add(task);
+        if (queue.tasks.size() > 1) {
+            return false;
+        }
+        boolean wasIdle = !waiting.containsKey(tenant);
+        waiting.computeIfAbsent(tenant, key -> new ArrayDeque<>()).add(queue);
+        return wasIdle;
+    }
+
+    private synchronized @Nullable Task next(Tenant tenant) {
+        Queue<NamespaceQueue> queues = Objects.requireNonNull(waiting.get(tenant));
+        NamespaceQueue queue = queues.poll();
+        if (queue == null) {
+            waiting.remove(tenant);
+            return null;
+        }
+        Task task = new Task(queue, queue.tasks.remove());
+        if (!queue.tasks.isEmpty()) {
+            queues.add(queue);
+        }
+        return task;
+    }
+
+    private void runTurn(Tenant tenant) {
+        long turnStart = ticker.read();
+        for (Task task = next(tenant); task != null; task = next(tenant)) {
+            long start = ticker.read();
+            CatchAll.failureOf(task.work()::run).ifPresent(e -> log.error("failed to send to watchers", e));
+            long end = ticker.read();
+            AtomicLong used = task.queue().usedNanos;
+            if (Math.max(used.addAndGet(end - start), end - turnStart) >= TURN.toNanos()) {
+                used.set(0);
+                resumeWhenWritten(tenant);
+                return;
+            }
+        }
+    }
+
+    private void resumeWhenWritten(Tenant tenant) {
+        try {
+            whenWritten.get().whenComplete((written, failure) -> pool.execute(() -> runTurn(tenant)));
+        } catch (RejectedExecutionException e) {
+            log.debug("the event loops shut down before all messages were sent to watchers", e);
+        }
+    }
+
+    private record Task(NamespaceQueue queue, Runnable work) {}
+
+    private static final class NamespaceQueue {
+        final Queue<Runnable> tasks = new ArrayDeque<>();
+
+        /** Outlasts idle periods, because a snapshot adds its next task only when the previous part has been written. */
+        final AtomicLong usedNanos = new AtomicLong();
+    }
+}
