@@ -29,7 +29,7 @@ final class WatchMessages implements WatchSink {
     private static final int MAX_MESSAGE_BYTES = 16 << 10;
     private static final int MAX_FIRST_MESSAGE_BYTES = 2 << 10;
 
-    /** An upper bound on the size of the fields around a message's changes. */
+    /** An upper bound on the size of the fields around a message's changes or snapshot. */
     private static final int ENVELOPE_BYTES = 128;
 
     private final ServerCallStreamObserver<EncodedReply> stream;
@@ -61,13 +61,13 @@ final class WatchMessages implements WatchSink {
 
     @Override
     public OptionalInt snapshot(NamespaceState state, int after) {
-        NodeLists.Part part = service.lists().part(namespace, state.nodes(), after, maxBytes(), isFirst);
         RegistryMessages messages = service.lists().messages();
-        WatchSnapshot otherFields = WatchSnapshot.newBuilder()
+        WatchSnapshot.Builder fields = WatchSnapshot.newBuilder()
                 .setLeader(messages.leader(state.leader()))
-                .setBootstrap(messages.bootstrap(state.bootstrap()))
-                .setComplete(part.isComplete())
-                .build();
+                .setBootstrap(messages.bootstrap(state.bootstrap()));
+        int limit = maxEntryBytes(ENVELOPE_BYTES + fields.build().getSerializedSize());
+        NodeLists.Part part = service.lists().part(namespace, state.nodes(), after, limit, isFirst);
+        WatchSnapshot otherFields = fields.setComplete(part.isComplete()).build();
         send(EncodedReply.of(
                 responseAt(state).build(), WatchNodesResponse.SNAPSHOT_FIELD_NUMBER, otherFields, part.entries()));
         return part.isComplete() ? OptionalInt.empty() : OptionalInt.of(part.lastId());
@@ -75,10 +75,7 @@ final class WatchMessages implements WatchSink {
 
     @Override
     public LogEntry changes(List<LogEntry> entries) {
-        // All watchers receive a batch at the same time. Full messages could then exceed the namespace's quota of
-        // buffered bytes, which would close the streams.
-        int limit =
-                entries.size() == 1 ? maxBytes() : memory.messageLimit(maxBytes() + ENVELOPE_BYTES) - ENVELOPE_BYTES;
+        int limit = entries.size() == 1 ? maxBytes() : maxEntryBytes(ENVELOPE_BYTES);
         EncodedEntries changes = new EncodedEntries();
         LogEntry last = entries.get(0);
         for (LogEntry entry : entries) {
@@ -106,6 +103,15 @@ final class WatchMessages implements WatchSink {
     @Override
     public void refuse(RefusedException refusal) {
         stream.onError(refusal);
+    }
+
+    /**
+     * Returns the room for nodes or changes in the next message. All watchers receive a batch at the same time, and may
+     * also resync together. Full messages could then exceed the namespace's quota of buffered bytes, which would close
+     * the streams.
+     */
+    private int maxEntryBytes(int otherBytes) {
+        return memory.messageLimit(maxBytes() + otherBytes) - otherBytes;
     }
 
     private int maxBytes() {

@@ -42,6 +42,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a single watch stream in a namespace that allows only one watcher. The test controls the executor and the
@@ -167,8 +169,9 @@ class WatchStreamTest {
         assertThat(events()).containsExactly(EventCase.SNAPSHOT, EventCase.CHANGES);
     }
 
-    @Test
-    void w3_whileBuffersAreShort_aBatchIsSplitIntoSmallMessages() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void w3_whileBuffersAreShort_aBatchOrSnapshotIsSplitIntoSmallMessages(boolean isSnapshot) {
         for (int node = 1; node <= 40; node++) {
             register(node, "");
         }
@@ -181,7 +184,9 @@ class WatchStreamTest {
                 return 1_000;
             }
         };
-        Context.current().withValue(CallMemory.KEY, scarce).run(() -> watch(after(0)));
+        Context.current()
+                .withValue(CallMemory.KEY, scarce)
+                .run(() -> watch(isSnapshot ? WatchNodesRequest.newBuilder() : after(0)));
 
         assertThat(client.responses).allMatch(response -> response.getSerializedSize() <= 1_000);
         assertThat(client.responses)
