@@ -21,6 +21,7 @@ import io.rollcall.server.registry.RegistryPart;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.tenant.TenantPart;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,10 @@ public final class ApiPart {
         base.lifecycle().register(metrics);
         nodePort = new NodePort(base, service, xds, access, quotas, registry, forwarding, serving, metrics, audit);
         base.lifecycle().register(nodePort);
-        nodes.feed().paceBy(nodePort.eventLoops()::whenCaughtUp);
+        nodes.feed()
+                .paceBy(
+                        nodePort.eventLoops()::whenCaughtUp,
+                        ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
         enrollPort = new EnrollPort(base.config(), tenants.enrollment());
         fileExpiry = new FileExpiry(
                 base.config(),

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchChanges;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -15,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * encodings, which expire after {@link RegistryMessages#CACHE_TTL_NANOS}. Thread-safe.
  */
 public final class ChangeMessages {
-    private static final int CACHE_SIZE = 1 << 10;
+    /** Watchers that have fallen behind are spread over the whole history, and must not evict each other's changes. */
+    private static final int CACHE_SIZE = RegistryStore.RETAINED_ENTRIES;
+
+    // Large changes use only the first slots, which bounds the memory of the cache.
+    private static final int MAX_LARGE_ENTRIES = 1 << 10;
+    private static final long LARGE_BYTES = RegistryStore.RETAINED_BYTES / RegistryStore.RETAINED_ENTRIES;
 
     private final RegistryMessages messages;
     private final Ticker ticker;
@@ -27,22 +33,29 @@ public final class ChangeMessages {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    private record Encoded(LogEntry entry, long createdAtNanos, byte[] bytes) {}
+    private record Encoded(LogEntry entry, long createdAtNanos, byte[] bytes) {
+        @SuppressWarnings("ReferenceEquality") // cache entries are matched by identity
+        boolean isCurrentFor(LogEntry wanted, long now) {
+            return entry == wanted && now - createdAtNanos < RegistryMessages.CACHE_TTL_NANOS;
+        }
+    }
 
     /**
      * Returns the change encoded as an entry of {@link WatchChanges}, including the protobuf field tag and length
      * prefix. Callers must not modify the array.
      */
-    @SuppressWarnings("ReferenceEquality") // cache entries are matched by identity
     byte[] encoded(NamespaceName namespace, LogEntry entry) {
-        int slot = (namespace.hashCode() + Long.hashCode(entry.revision())) & (CACHE_SIZE - 1);
-        Encoded cached = cache.get(slot);
+        int hash = namespace.hashCode() + Long.hashCode(entry.revision());
+        int slot = Math.floorMod(hash, CACHE_SIZE);
+        int slotIfLarge = Math.floorMod(hash, MAX_LARGE_ENTRIES);
         long now = ticker.read();
-        if (cached == null
-                || cached.entry != entry
-                || now - cached.createdAtNanos >= RegistryMessages.CACHE_TTL_NANOS) {
+        Encoded cached = cache.get(slot);
+        if (cached == null || !cached.isCurrentFor(entry, now)) {
+            cached = cache.get(slotIfLarge);
+        }
+        if (cached == null || !cached.isCurrentFor(entry, now)) {
             cached = new Encoded(entry, now, encode(messages.change(namespace, entry.change())));
-            cache.set(slot, cached);
+            cache.set(entry.estimatedBytes() > LARGE_BYTES ? slotIfLarge : slot, cached);
         }
         return cached.bytes;
     }

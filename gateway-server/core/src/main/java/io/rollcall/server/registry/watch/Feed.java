@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.watch;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.rollcall.server.base.error.Refusal;
@@ -74,7 +75,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
         this.tenants = tenants;
         this.idleNanos = idle.toNanos();
         this.threads = threads;
-        this.scheduler = new SendScheduler(tenants, threads.pool(), threads.ticker());
+        this.scheduler = new SendScheduler(tenants, threads.pool());
     }
 
     /**
@@ -82,9 +83,10 @@ public final class Feed implements RegistryListener, AutoCloseable {
      *
      * @param transport returns a future that completes when the event loops have handled the messages queued so far.
      *     That future must not wait for any client (W2)
+     * @param threadCpuTime returns the CPU time of the calling thread
      */
-    public void paceBy(Supplier<CompletableFuture<?>> transport) {
-        scheduler.paceBy(transport);
+    public void paceBy(Supplier<CompletableFuture<?>> transport, Ticker threadCpuTime) {
+        scheduler.paceBy(transport, threadCpuTime);
     }
 
     @Override

@@ -30,14 +30,16 @@ import org.slf4j.LoggerFactory;
  * has used up a turn, the tenant releases its thread until the loops have written the messages and read their input.
  */
 final class SendScheduler {
-    /** Enough to queue a few hundred messages. A task is never interrupted. */
-    static final Duration TURN = Duration.ofMillis(2);
+    /**
+     * The CPU time of a turn, which is enough to queue a few hundred messages. A task is never interrupted. Elapsed time
+     * would starve the watchers on a busy machine, where the first message wakes a loop that preempts the sender.
+     */
+    static final Duration TURN = Duration.ofMillis(4);
 
     private static final Logger log = LoggerFactory.getLogger(SendScheduler.class);
 
     private final Tenants tenants;
     private final Executor pool;
-    private final Ticker ticker;
 
     /**
      * The namespaces that have tasks, in the order of their turns. A tenant has an entry while it runs, or waits for a
@@ -46,15 +48,16 @@ final class SendScheduler {
     private final Map<Tenant, Queue<NamespaceQueue>> waiting = new HashMap<>();
 
     private volatile Supplier<CompletableFuture<?>> whenWritten = () -> CompletableFuture.completedFuture(null);
+    private volatile Ticker cpuTime = Ticker.disabledTicker();
 
-    SendScheduler(Tenants tenants, Executor pool, Ticker ticker) {
+    SendScheduler(Tenants tenants, Executor pool) {
         this.tenants = tenants;
         this.pool = pool;
-        this.ticker = ticker;
     }
 
     /** See {@link Feed#paceBy}. */
-    void paceBy(Supplier<CompletableFuture<?>> transport) {
+    void paceBy(Supplier<CompletableFuture<?>> transport, Ticker threadCpuTime) {
+        cpuTime = threadCpuTime;
         whenWritten = transport;
     }
 
@@ -95,17 +98,18 @@ final class SendScheduler {
     }
 
     private void runTurn(Tenant tenant) {
-        long turnStart = ticker.read();
+        long turnStart = cpuTime.read();
+        long start = turnStart;
         for (Task task = next(tenant); task != null; task = next(tenant)) {
-            long start = ticker.read();
             CatchAll.failureOf(task.work()::run).ifPresent(e -> log.error("failed to send to watchers", e));
-            long end = ticker.read();
+            long end = cpuTime.read();
             AtomicLong used = task.queue().usedNanos;
             if (Math.max(used.addAndGet(end - start), end - turnStart) >= TURN.toNanos()) {
                 used.set(0);
                 resumeWhenWritten(tenant);
                 return;
             }
+            start = end;
         }
     }
 

@@ -10,6 +10,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.registry.liveness.TestLease;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the cache of encoded changes. */
@@ -54,6 +56,19 @@ class ChangeMessagesTest {
         assertThat(changes.encoded(ALPHA, second)).isNotSameAs(bytes);
         for (LogEntry entry : List.of(first, other, first)) {
             assertThat(parsed(changes.encoded(ALPHA, entry))).isEqualTo(messages.change(ALPHA, entry.change()));
+        }
+    }
+
+    @Test
+    void aWholeHistory_staysEncodedForTheNextWatcher() {
+        List<LogEntry> history = LongStream.rangeClosed(1, RegistryStore.RETAINED_ENTRIES)
+                .mapToObj(revision -> new LogEntry(new Change.NodeRemoved(revision, NodeId.of(1), Optional.empty()), 1))
+                .toList();
+        List<byte[]> first =
+                history.stream().map(entry -> changes.encoded(ALPHA, entry)).toList();
+
+        for (int index = 0; index < history.size(); index++) {
+            assertThat(changes.encoded(ALPHA, history.get(index))).isSameAs(first.get(index));
         }
     }
 

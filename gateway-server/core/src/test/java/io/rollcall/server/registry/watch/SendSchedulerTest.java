@@ -22,16 +22,18 @@ class SendSchedulerTest {
     private final List<String> sent = new ArrayList<>();
     private final Tenants tenants = new Tenants();
     private final AtomicLong nanos = new AtomicLong();
-    private final SendScheduler scheduler = new SendScheduler(tenants, pool::add, nanos::get);
+    private final SendScheduler scheduler = new SendScheduler(tenants, pool::add);
     private final Map<String, Executor> executors = new HashMap<>();
 
     @BeforeEach
     void paceByTheTest() {
-        scheduler.paceBy(() -> {
-            CompletableFuture<?> written = new CompletableFuture<>();
-            unwritten.add(written);
-            return written;
-        });
+        scheduler.paceBy(
+                () -> {
+                    CompletableFuture<?> written = new CompletableFuture<>();
+                    unwritten.add(written);
+                    return written;
+                },
+                nanos::get);
     }
 
     @Test
