@@ -2,6 +2,7 @@ package io.rollcall.client.internal.connection;
 
 import com.google.protobuf.Message;
 import io.rollcall.client.Revision;
+import io.rollcall.v1.WatchNodesResponse;
 import java.time.Duration;
 
 /**
@@ -24,7 +25,9 @@ public record GatewayState(Revision revision, Duration age) {
     }
 
     public static Duration ageOf(Message reply) {
-        long millis = (long) reply.getField(reply.getDescriptorForType().findFieldByName("state_age_ms"));
+        long millis = reply instanceof WatchNodesResponse watch
+                ? watch.getStateAgeMs()
+                : (long) reply.getField(reply.getDescriptorForType().findFieldByName("state_age_ms"));
         return Duration.ofMillis(Math.max(0, Math.min(MAX_AGE_MILLIS, millis)));
     }
 

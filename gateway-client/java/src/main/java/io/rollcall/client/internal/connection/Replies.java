@@ -21,6 +21,7 @@ import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.UpdateLeaderResponse;
+import io.rollcall.v1.WatchNodesResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class Replies {
 
     /** Reads the revision from a reply of any type. Every reply type has the same four revision fields. */
     public static Revision revision(Message reply) {
+        if (reply instanceof WatchNodesResponse watch) { // The most frequent message avoids the slow lookup by name.
+            return new Revision(watch.getRegistryId(), watch.getEpoch(), watch.getRevision(), watch.getBranch());
+        }
         Descriptor type = reply.getDescriptorForType();
         return new Revision(
                 (String) reply.getField(type.findFieldByName("registry_id")),

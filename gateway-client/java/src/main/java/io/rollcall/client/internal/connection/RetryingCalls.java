@@ -8,7 +8,6 @@ import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Revision;
 import io.rollcall.client.internal.concurrent.SharedThreads;
@@ -16,7 +15,6 @@ import io.rollcall.client.internal.credentials.Validity;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -307,17 +305,13 @@ public final class RetryingCalls {
         try {
             Channel channel = server.channel();
             server.registerWatch(canceler);
-            Iterator<R> replies = ClientCalls.blockingServerStreamingCall(
-                    channel, method, options, Reads.notBefore(position.get(), request));
-            while (replies.hasNext()) {
-                R reply = replies.next();
-                timeout.cancel(false);
-                recordResponse(server, reply);
-                consumer.accept(reply);
-                if (leaveIfStale(server, GatewayState.of(reply), after(deadline()))) {
-                    throw Status.UNAVAILABLE
-                            .withDescription("the gateway's state is stale; switching to another gateway")
-                            .asRuntimeException();
+            try (ReplyStream<Q, R> replies =
+                    new ReplyStream<>(channel, method, options, Reads.notBefore(position.get(), request))) {
+                for (R reply = replies.next(); reply != null; reply = replies.next()) {
+                    timeout.cancel(false);
+                    recordResponse(server, reply);
+                    consumer.accept(reply);
+                    failIfStale(server, reply);
                 }
             }
         } catch (StatusRuntimeException e) {
@@ -331,6 +325,14 @@ public final class RetryingCalls {
             server.unregisterStream(canceler);
             call.detach(previous);
             call.cancel(null);
+        }
+    }
+
+    private void failIfStale(ServerChannel server, Message reply) {
+        if (leaveIfStale(server, GatewayState.of(reply), after(deadline()))) {
+            throw Status.UNAVAILABLE
+                    .withDescription("the gateway's state is stale; switching to another gateway")
+                    .asRuntimeException();
         }
     }
 

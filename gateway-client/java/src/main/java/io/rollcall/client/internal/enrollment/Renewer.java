@@ -113,9 +113,7 @@ public final class Renewer implements Renewal {
 
     /** Starts an {@link UpdateCheck}, which sends its reports to {@code gateway}. */
     public void checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
-        Supplier<Optional<EnrollmentState>> renewable =
-                () -> isWritable.getAsBoolean() ? Optional.of(directory.get()) : Optional.empty();
-        new UpdateCheck(renewable, gateway, this::renewEarly, checks, random).schedule();
+        new UpdateCheck(directory, isWritable, gateway, this::renewEarly, checks, random).schedule();
     }
 
     private void renewEarly(List<String> addresses) {

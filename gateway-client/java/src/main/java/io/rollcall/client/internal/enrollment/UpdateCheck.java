@@ -13,7 +13,7 @@ import io.rollcall.v1.HealthCheckRequest;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,7 +46,8 @@ public final class UpdateCheck {
      */
     private static final int TIMEOUTS_PER_RENEWAL = 11;
 
-    private final Supplier<Optional<EnrollmentState>> directory;
+    private final Supplier<EnrollmentState> directory;
+    private final BooleanSupplier isWritable;
     private final Function<EnrollmentState, List<String>> gateway;
     private final Consumer<List<String>> renewal;
     private final SessionScheduler scheduler;
@@ -57,17 +58,19 @@ public final class UpdateCheck {
     private int nextRenewal = FIRST_RENEWAL;
 
     /**
-     * @param directory returns empty if this process cannot renew the directory
+     * @param isWritable returns whether this process may renew the directory, which takes many system calls
      * @param gateway sends a report, and returns the addresses at which to renew now, if any
      * @param renewal renews at the given addresses, or at the known ones if the list is empty
      */
     UpdateCheck(
-            Supplier<Optional<EnrollmentState>> directory,
+            Supplier<EnrollmentState> directory,
+            BooleanSupplier isWritable,
             Function<EnrollmentState, List<String>> gateway,
             Consumer<List<String>> renewal,
             SessionScheduler scheduler,
             RandomGenerator random) {
         this.directory = directory;
+        this.isWritable = isWritable;
         this.gateway = gateway;
         this.renewal = renewal;
         this.scheduler = scheduler;
@@ -101,7 +104,9 @@ public final class UpdateCheck {
     private void run() {
         schedule();
         try {
-            directory.get().ifPresent(this::check);
+            if (isWritable.getAsBoolean()) {
+                check(directory.get());
+            }
         } catch (RuntimeException e) {
             // Sessions and watches report an outage themselves.
             if (missedChecks > 0 || timeouts > 0 || Thread.currentThread().isInterrupted()) {
@@ -141,10 +146,7 @@ public final class UpdateCheck {
         if (!addresses.isEmpty()) {
             renewal.accept(addresses);
         }
-        if (directory
-                .get()
-                .filter(latest -> !latest.version().equals(state.version()))
-                .isPresent()) {
+        if (!directory.get().version().equals(state.version())) {
             scheduler.schedule(REPORT_DELAY, this::run);
         }
     }

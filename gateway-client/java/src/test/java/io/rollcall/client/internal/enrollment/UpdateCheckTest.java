@@ -45,11 +45,11 @@ class UpdateCheckTest {
 
     @BeforeEach
     void start() {
-        new UpdateCheck(this::state, this::report, this::renew, scheduler, new Random(1)).schedule();
+        new UpdateCheck(this::state, () -> true, this::report, this::renew, scheduler, new Random(1)).schedule();
     }
 
-    private Optional<EnrollmentState> state() {
-        return Optional.of(new EnrollmentState(
+    private EnrollmentState state() {
+        return new EnrollmentState(
                 "alpha",
                 "node/1",
                 List.of(),
@@ -61,7 +61,7 @@ class UpdateCheckTest {
                 Optional.empty(),
                 Optional.empty(),
                 NodeCredentials.fromDirectory(Path.of("node")),
-                Optional.empty()));
+                Optional.empty());
     }
 
     private List<String> report(EnrollmentState state) {
@@ -143,7 +143,7 @@ class UpdateCheckTest {
                         .plaintextForTests(1)
                         .intercept(timeout)
                         .build()) {
-            assertThatThrownBy(() -> UpdateCheck.report(client, state().orElseThrow()))
+            assertThatThrownBy(() -> UpdateCheck.report(client, state()))
                     .isInstanceOfSatisfying(
                             GatewayException.class, e -> assertThat(e.code()).isEqualTo(code));
         }

@@ -1,0 +1,85 @@
+package io.rollcall.client.internal.connection;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server-streaming call that one thread reads. gRPC's blocking iterator passes each message through a pool thread,
+ * and waking that thread costs about as much as parsing a batch of changes. This class runs the callbacks on the
+ * reading thread instead. Interrupting that thread cancels the call.
+ */
+final class ReplyStream<Q, R> implements AutoCloseable {
+    private final BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
+    private final ClientCall<Q, R> call;
+    private @Nullable R received;
+    private @Nullable StatusRuntimeException outcome;
+
+    ReplyStream(Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request) {
+        call = channel.newCall(method, options.withExecutor(callbacks::add));
+        call.start(new Listener(), new Metadata());
+        call.sendMessage(request);
+        call.halfClose();
+    }
+
+    /**
+     * Requests the next message, and waits for it.
+     *
+     * @return the message, or null if the server has completed the stream
+     * @throws StatusRuntimeException if the stream has failed
+     */
+    @Nullable
+    R next() {
+        call.request(1);
+        awaitMessageOrEnd();
+        if (received == null && outcome != null && !outcome.getStatus().isOk()) {
+            throw outcome;
+        }
+        return received;
+    }
+
+    private void awaitMessageOrEnd() {
+        received = null;
+        boolean wasInterrupted = false;
+        while (received == null && outcome == null) {
+            try {
+                callbacks.take().run();
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+                call.cancel("Thread interrupted", e);
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Cancels the call if it is still open, and runs its last callbacks so that gRPC releases their buffers. */
+    @Override
+    public void close() {
+        while (outcome == null) {
+            call.cancel("the client closed the stream", null);
+            awaitMessageOrEnd();
+        }
+    }
+
+    /** An interceptor may invoke these methods on any thread, so they only queue their effects. */
+    private final class Listener extends ClientCall.Listener<R> {
+        @Override
+        public void onMessage(R message) {
+            callbacks.add(() -> received = message);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            callbacks.add(() -> outcome = status.asRuntimeException(trailers));
+        }
+    }
+}
