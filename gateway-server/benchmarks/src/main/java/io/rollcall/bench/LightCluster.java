@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The {@link LightMember}s of one namespace, which share an event loop. Must be used by one thread. */
 final class LightCluster implements Closeable {
@@ -41,6 +42,7 @@ final class LightCluster implements Closeable {
     private final EventLoopGroup loop;
     private final List<LightMember> members = new ArrayList<>();
     private final Multiset<String> events = ConcurrentHashMultiset.create();
+    private final AtomicLong maxLagNanos = new AtomicLong();
     private int live;
 
     /** @param freezes whether the members that fail keep their connections open */
@@ -141,6 +143,20 @@ final class LightCluster implements Closeable {
 
     boolean hasSeen(long revision) throws IOException {
         return live().stream().allMatch(member -> member.hasSeen(revision));
+    }
+
+    /** Measures how long a task now waits for the members' event loop. */
+    void sampleLag() {
+        long start = System.nanoTime();
+        loop.execute(() -> maxLagNanos.accumulateAndGet(System.nanoTime() - start, Math::max));
+    }
+
+    /**
+     * Returns the longest sample since the previous call. A heartbeat needs several tasks, so with a lag of many seconds,
+     * members expire because this process is overloaded.
+     */
+    double takeMaxLagSeconds() {
+        return maxLagNanos.getAndSet(0) / 1e9;
     }
 
     /** Returns the resyncs and refusals since the previous call. */

@@ -167,6 +167,7 @@ final class LimitBenchmark {
                     awaitSmallCluster();
                 }
                 await("the phase \"" + name + "\"", MAX_PHASE_TIME, () -> {
+                    large.sampleLag();
                     probe();
                     return seconds() >= minimum.toSeconds() && large.hasSettledSince(start);
                 });
@@ -210,6 +211,7 @@ final class LimitBenchmark {
             table.row("time, s", seconds());
             table.row("CPU of the gateways, s", gatewayCpuSeconds() - gatewayCpuBefore);
             table.row("CPU of the members, s", ownCpuSeconds() - ownCpuBefore);
+            table.row("longest lag of the members' own thread, s", large.takeMaxLagSeconds());
             table.row("peak resident memory of a gateway, MiB", peakMebibytes);
             Multiset<String> events = large.takeEvents();
             table.row("resyncs", events.setCount(LightMember.RESYNC, 0));
