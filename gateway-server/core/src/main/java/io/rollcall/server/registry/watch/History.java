@@ -152,7 +152,8 @@ final class History {
     }
 
     private void scheduleWakeAll() {
-        if (isWakeScheduled.compareAndSet(false, true)) {
+        // A watcher that is admitted after this check is woken by its creator, and then finds the change.
+        if (!watchers.isEmpty() && isWakeScheduled.compareAndSet(false, true)) {
             pool().execute(this::wakeAll);
         }
     }

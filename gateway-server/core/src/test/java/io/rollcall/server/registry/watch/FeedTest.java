@@ -386,6 +386,12 @@ class FeedTest {
         assertThat(sinks).allSatisfy(sink -> assertThat(sink.revisions).isEqualTo(range(0, 10)));
     }
 
+    @Test
+    void withoutWatchers_theWriterSubmitsNoTask() {
+        alpha.change(1);
+        assertThat(pool.pendingTasks()).isZero();
+    }
+
     /** Uses so many watchers that the work of sending to them is split across several thread pool tasks. */
     @Test
     void w1_manyWatchers_allReceiveAChange() {
