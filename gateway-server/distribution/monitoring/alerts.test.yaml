@@ -325,6 +325,173 @@ tests:
           - labels: '{alertname="RollcallClusterStillForming", severity="warning", namespace="orders"}'
             value: 1
 
+  - name: muted and throwaway namespaces skip every health alert, while other namespaces do not
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="muted-down", health="down"}'
+        values: 1x70
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="muted-down"}'
+        values: 1x70
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="muted-degraded"}'
+        values: 0+60x70
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="muted-degraded"}'
+        values: 1x70
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="muted-forming", health="forming"}'
+        values: 1x70
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="muted-forming"}'
+        values: 1x70
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="down", health="down"}'
+        values: 1x70
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="down"}'
+        values: 0x70
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="degraded"}'
+        values: 0+60x70
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="degraded"}'
+        values: 0x70
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="forming", health="forming"}'
+        values: 1x70
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="forming"}'
+        values: 0x70
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 65m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="down"}'
+            value: 1
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="degraded"}'
+            value: 1
+          - labels: '{alertname="RollcallClusterStillForming", severity="warning", namespace="forming"}'
+            value: 1
+
+  - name: a muted namespace still raises the alerts that are not about its health
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="orders"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="orders", type="namespace_damaged"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="orders", type="trust_policy"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="orders", type="node_credentials"}'
+        values: 1x10
+      - series: 'rollcall_ca_expiry_seconds{job="rollcall", instance="a", namespace="orders", setting="trust-bundle", ca="old"}'
+        values: 0-60x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="RollcallCriticalAlarm", severity="critical", namespace="orders", type="namespace_damaged"}'
+            value: 1
+          - labels: '{alertname="RollcallAlarm", severity="warning", namespace="orders", type="trust_policy"}'
+            value: 1
+          - labels: '{alertname="RollcallCredentialsExpiring", severity="warning", namespace="orders", type="node_credentials"}'
+            value: 1
+          - labels: '{alertname="RollcallAllCasExpired", severity="critical", namespace="orders", setting="trust-bundle"}'
+            value: 1
+
+  - name: an outage and a restart loop end in the last minute of their mutes, and never cause an alert
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="stopped", health="down"}'
+        values: 1x40 stale
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="stopped"}'
+        values: 0+60x40 0x40
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="stopped"}'
+        values: 1x40 0x40
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="looping"}'
+        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210 0x3 1510 0x3 1810 0x3 2110 0x3 2410 0x40
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="looping"}'
+        values: 1x40 0x40
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[80m])', eval_time: 80m, exp_samples: []}
+
+  - name: a mute ends an alert at once, and a fault that outlasts the mute causes it again
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="orders", health="down"}'
+        values: 1x40
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
+        values: 0+60x40
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="orders"}'
+        values: 0x9 1x9 0x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="orders"}'
+            value: 1
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+      - {expr: *firing, eval_time: 19m, exp_samples: []}
+      - {expr: *firing, eval_time: 22m, exp_samples: []}
+      - expr: *firing
+        eval_time: 23m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="orders"}'
+            value: 1
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="orders"}'
+            value: 1
+
+  - name: a missing member and a restart loop outlast their mutes
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="missing"}'
+        values: 0+60x60
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="missing"}'
+        values: 1x29 0x30
+      - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="looping"}'
+        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210 0x3 1510 0x3 1810 0x3 2110 0x3 2410 0x3 2710 0x3 3010
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="looping"}'
+        values: 1x29 0x30
+    promql_expr_test:
+      - {expr: *firing, eval_time: 34m, exp_samples: []}
+      - expr: *firing
+        eval_time: 37m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="missing"}'
+            value: 1
+      - expr: *firing
+        eval_time: 46m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="missing"}'
+            value: 1
+          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="looping"}'
+            value: 1
+
+  - name: a stale gateway has missed the start of one mute and the end of another
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="muted", health="down"}'
+        values: 1x10
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="muted"}'
+        values: 1x10
+      - series: 'rollcall_health{job="rollcall", instance="b", namespace="muted", health="unknown"}'
+        values: 1x10
+      - series: 'rollcall_health_muted{job="rollcall", instance="b", namespace="muted"}'
+        values: 0x10
+      - series: 'rollcall_health{job="rollcall", instance="a", namespace="unmuted", health="down"}'
+        values: 1x10
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="unmuted"}'
+        values: 0x10
+      - series: 'rollcall_health{job="rollcall", instance="b", namespace="unmuted", health="unknown"}'
+        values: 1x10
+      - series: 'rollcall_health_muted{job="rollcall", instance="b", namespace="unmuted"}'
+        values: 1x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - labels: '{alertname="RollcallClusterDown", severity="critical", namespace="unmuted"}'
+            value: 1
+
   - name: persistent refusals are reported, unlike rare ones, bursts and port scans
     interval: 1m
     input_series:

@@ -121,13 +121,20 @@ groups:
           summary: Every CA in {{ $labels.setting }} ({{ $labels.namespace }}) has expired.
           runbook: docs/reference/metrics.md#rollcallallcasexpired
 
+  # The three health alerts skip muted and throwaway namespaces. Each term ignores a window that overlaps a mute, because
+  # that window still has the faults of the planned work. Each gateway's health is compared with that gateway's own view
+  # of the mute, so a stale gateway cannot suppress an alert.
   - name: rollcall-tenants
     rules:
       # A cluster in a restart loop serves for moments, which must not restart the wait.
       - alert: RollcallClusterDown
         expr: |
           max by (job, namespace) (
-            rollcall_health{job="rollcall", health="down"} or max_over_time(rollcall_health{job="rollcall", health="down"}[1m])
+            rollcall_health{job="rollcall", health="down"}
+              unless ignoring (health) rollcall_health_muted{job="rollcall"} == 1
+            or
+            max_over_time(rollcall_health{job="rollcall", health="down"}[1m])
+              unless ignoring (health) max_over_time(rollcall_health_muted{job="rollcall"}[1m]) == 1
           )
         for: 3m
         labels:
@@ -138,13 +145,16 @@ groups:
 
       # The rule measures each fault by itself, so a rolling restart can take any time while no member takes eight minutes.
       # The second term covers a slow restart loop, in which one fault keeps returning.
+      # Its resets may date from a mute, so that a loop which outlasts the mute is not hidden for another hour.
       - alert: RollcallClusterDegraded
         expr: |
           max by (job, namespace) (
             max_over_time(rollcall_health_fault_seconds{job="rollcall"}[2m]) > 300
+              unless max_over_time(rollcall_health_muted{job="rollcall"}[2m]) == 1
             or
             max_over_time(rollcall_health_fault_seconds{job="rollcall"}[10m]) > 600
               and resets(rollcall_health_fault_seconds{job="rollcall"}[1h]) >= 5
+              unless max_over_time(rollcall_health_muted{job="rollcall"}[10m]) == 1
           )
           unless on (job, namespace) ALERTS{alertname="RollcallClusterDown", alertstate="firing"}
         for: 5m
@@ -155,7 +165,11 @@ groups:
           runbook: docs/reference/metrics.md#rollcallclusterdegraded
 
       - alert: RollcallClusterStillForming
-        expr: max by (job, namespace) (rollcall_health{job="rollcall", health="forming"})
+        expr: |
+          max by (job, namespace) (
+            rollcall_health{job="rollcall", health="forming"}
+              unless ignoring (health) rollcall_health_muted{job="rollcall"} == 1
+          )
         for: 1h
         labels:
           severity: warning

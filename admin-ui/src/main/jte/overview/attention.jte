@@ -7,10 +7,24 @@
     @if(!model.isKnown())
         <p class="all-clear">The health of the clusters is unknown, because this gateway's state may be outdated.</p>
     @elseif(model.total() == 0)
-        <p class="all-clear"><svg viewBox="0 0 12 12" aria-hidden="true"><path d="M2 6.5l2.8 3L10 3"/></svg>No issues.</p>
+        <p class="all-clear"><svg viewBox="0 0 12 12" aria-hidden="true"><path d="M2 6.5l2.8 3L10 3"/></svg>${model.muted().isEmpty() ? "No issues." : "No issues outside the muted clusters."}</p>
     @endif
     <ul class="issues">@for(var row : model.rows())@template.part.issue(row = row, now = model.now(), namesCluster = true)@endfor</ul>
     @if(model.total() > model.rows().size())
         <p class="small"><a href="/namespaces?show=attention">${Formats.number(model.total() - model.rows().size())} more</a></p>
+    @endif
+    @if(!model.muted().isEmpty())
+    <ul class="issues mutes" aria-label="Muted clusters">
+        @for(var namespace : model.mutedRows())
+        <li class="issue is-muted">
+            <span class="sign" aria-hidden="true">–</span>
+            <p class="subject"><a class="clip" id="muted-${namespace.name()}" href="/namespaces/${namespace.name()}" title="${namespace.name()}">${namespace.name()}</a> @template.part.health(cluster = namespace.cluster())</p>
+            @template.part.mute(mute = namespace.mute().get())
+        </li>
+        @endfor
+    </ul>
+    @if(model.muted().size() > model.mutedRows().size())
+        <p class="small"><a href="/namespaces?show=muted">${Formats.number(model.muted().size() - model.mutedRows().size())} more muted</a></p>
+    @endif
     @endif
 </section>

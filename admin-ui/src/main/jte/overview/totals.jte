@@ -6,7 +6,7 @@
     <div class="card tile">
         <h2>Namespaces</h2>
         <p class="big num" data-testid="namespaces">${Formats.number(model.namespaces().size())}</p>
-        <p class="counts" data-testid="clusters">@if(model.namespaces().isEmpty())<span class="muted">None configured</span>@endif@for(var health : Health.values())@if(model.count(health) > 0)<span class="health ${health.label()}-cluster">${Formats.number(model.count(health))} ${health.label()}</span> @endif@endfor</p>
+        <p class="counts" data-testid="clusters">@if(model.namespaces().isEmpty())<span class="muted">None configured</span>@endif@for(var health : Health.values())@if(model.count(health) > 0)<span class="health ${health.label()}-cluster">${Formats.number(model.count(health))} ${health.label()}</span> @endif@endfor@if(model.muted() > 0)<span class="health">${Formats.number(model.muted())} muted</span>@endif</p>
     </div>
     <div class="card tile wide">
         <h2>Nodes</h2>

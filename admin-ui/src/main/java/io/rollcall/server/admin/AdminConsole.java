@@ -32,6 +32,7 @@ import io.rollcall.server.admin.actions.DeleteNamespacePage;
 import io.rollcall.server.admin.actions.DismissGatewayPage;
 import io.rollcall.server.admin.actions.EnrollmentPages;
 import io.rollcall.server.admin.actions.ManagedNamespacePage;
+import io.rollcall.server.admin.actions.MutePages;
 import io.rollcall.server.admin.actions.NamespaceSettingsPage;
 import io.rollcall.server.admin.actions.NodeActionPages;
 import io.rollcall.server.admin.actions.NodeActions;
@@ -247,6 +248,7 @@ public final class AdminConsole implements AutoCloseable {
             new ManagedNamespacePage(pages, actions).register(config.routes);
             new NodeActionPages(action, nodeActions).register(config.routes);
             new ActionPages(action).register(config.routes);
+            new MutePages(action).register(config.routes);
             new DeleteNamespacePage(action).register(config.routes);
             new TeamPages(teams, action).register(config.routes);
             new BlockPages(action).register(config.routes);

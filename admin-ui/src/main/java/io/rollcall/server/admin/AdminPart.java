@@ -159,6 +159,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 tenants.enrollment(),
                 deletion.deleter(),
                 tenants.blocklist(),
+                tenants.mutes(),
                 access.policies(),
                 api.nodePort.endpoint(),
                 api.xds,

@@ -1,17 +1,22 @@
 package io.rollcall.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.text.Consequences;
+import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** The subcommands of {@code rollcall cluster}. */
 @Command(
         name = "cluster",
-        description = "Shows and corrects a cluster's leader, and resets the cluster.",
+        description = "Shows and corrects a cluster's leader, and mutes or resets the cluster.",
         subcommands = {
             LeaderCommand.class,
             ReportLeaderCommand.class,
             ClusterCommand.ClearLeader.class,
+            ClusterCommand.Mute.class,
+            ClusterCommand.Unmute.class,
             ResetCommand.class
         },
         footer = "  rollcall cluster leader alpha")
@@ -34,6 +39,56 @@ final class ClusterCommand {
             api.send("POST", path("clear-leader"), Map.of("reason", reason));
             output.print(
                     Map.of("namespace", namespace, "cleared", true), "leader and term of " + namespace + " cleared");
+        }
+    }
+
+    @Command(
+            name = "mute",
+            description = {
+                "Suppresses a cluster's health alerts during planned work.",
+                "The cluster keeps its true health, and alarms still raise alerts. The mute replaces any earlier one, and ends automatically."
+            },
+            footer = "  rollcall cluster mute alpha --for 2h --reason 'kernel upgrade'")
+    static final class Mute extends NamespacedCommand {
+        @Option(
+                names = "--for",
+                required = true,
+                paramLabel = "DURATION",
+                description = "How long the mute lasts, up to 7d.")
+        private Duration duration = Duration.ZERO;
+
+        @Option(
+                names = "--reason",
+                required = true,
+                paramLabel = "TEXT",
+                description = "Reason, which the console, 'rollcall status' and the audit log show.")
+        private String reason = "";
+
+        @Override
+        void run(AdminClient api) {
+            // The API reads 32 bits, and would report a larger number as malformed instead of too long.
+            int seconds = (int) Math.min(duration.toSeconds(), Integer.MAX_VALUE);
+            JsonNode mute = api.send("POST", path("mute"), Map.of("duration", seconds, "reason", reason));
+            output.print(
+                    Json.fields(Json.object().put("namespace", namespace).set("mute", mute)),
+                    namespace + " is " + Formats.mute(mute));
+        }
+    }
+
+    @Command(
+            name = "unmute",
+            description = {"Ends a cluster's mute early.", "Also succeeds if the cluster is not muted."},
+            footer = "  rollcall cluster unmute alpha")
+    static final class Unmute extends NamespacedCommand {
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
+        private String reason = DEFAULT_REASON;
+
+        @Override
+        void run(AdminClient api) {
+            api.send("POST", path("unmute"), Map.of("reason", reason));
+            output.print(
+                    Json.fields(Json.object().put("namespace", namespace).putNull("mute")),
+                    namespace + " is not muted");
         }
     }
 }

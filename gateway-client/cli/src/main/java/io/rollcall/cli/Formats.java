@@ -54,6 +54,12 @@ final class Formats {
                 + cluster.path("expected").asInt();
     }
 
+    /** Returns a text such as "muted by anna until 2026-11-23T14:00:00Z: kernel upgrade". */
+    static String mute(JsonNode mute) {
+        return "muted by " + AdminCommand.text(mute, "by") + " until " + AdminCommand.time(mute, "until") + ": "
+                + AdminCommand.text(mute, "reason");
+    }
+
     /** Returns a text such as "3 min ago", or a hyphen if the value is not a time. */
     static String ago(JsonNode time) {
         return time.isTextual()

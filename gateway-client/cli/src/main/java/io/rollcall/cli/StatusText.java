@@ -24,6 +24,11 @@ record StatusText(Output output) {
 
     private static List<String> row(JsonNode cluster) {
         JsonNode issues = cluster.path("issues");
+        String summary =
+                text(issues.path(0), "summary") + (issues.size() > 1 ? " (and " + (issues.size() - 1) + " more)" : "");
+        if (cluster.hasNonNull("mute")) {
+            summary = Formats.mute(cluster.path("mute")) + (issues.isEmpty() ? "" : "; " + summary);
+        }
         return List.of(
                 text(cluster, "name"),
                 text(cluster, "health"),
@@ -31,7 +36,7 @@ record StatusText(Output output) {
                 text(cluster, "software").isEmpty() ? "-" : text(cluster, "software"),
                 text(cluster.path("leader"), "node_id"),
                 Formats.ago(issues.at("/0/since")),
-                text(issues.path(0), "summary") + (issues.size() > 1 ? " (and " + (issues.size() - 1) + " more)" : ""));
+                summary);
     }
 
     void printOne(JsonNode status, List<JsonNode> rows, boolean isAdministrator) {
@@ -39,6 +44,9 @@ record StatusText(Output output) {
         output.line(text(status, "namespace") + (software.isEmpty() ? "" : " (" + software + ")") + ": "
                 + text(status, "health") + ", " + Formats.readyCount(status) + " ready"
                 + (status.hasNonNull("run") ? " in run " + text(status, "run") : ""));
+        if (status.hasNonNull("mute")) {
+            output.line(Formats.mute(status.path("mute")));
+        }
         output.line(
                 (status.hasNonNull("leader") ? "leader: node " + text(status.path("leader"), "node_id") : "no leader")
                         + ", term " + text(status, "term") + "; epoch " + text(status, "epoch") + ", bootstrap "

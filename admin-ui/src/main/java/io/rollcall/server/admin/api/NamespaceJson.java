@@ -19,6 +19,7 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.Mute;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Team;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class NamespaceJson {
                 .put("leader_since", namespace.leader().map(LeaderView::since));
     }
 
-    /** The command line builds the same object from the node port, so the two must change together. */
+    /** The command line builds the same object from the node port, without the mute. The two must change together. */
     static JsonObject status(NamespaceSummary namespace, AdminFacade facade) {
         return withCluster(new JsonObject().put("namespace", namespace.name()), namespace)
                 .put("registry_id", facade.registryId())
@@ -61,6 +62,7 @@ final class NamespaceJson {
         ClusterHealth cluster = namespace.cluster();
         return json.put("health", cluster.health().label())
                 .put("since", cluster.since())
+                .put("mute", namespace.mute().map(NamespaceJson::mute))
                 .put("expected", cluster.expected())
                 .put("software", cluster.software())
                 .put("revision", namespace.revision())
@@ -73,6 +75,13 @@ final class NamespaceJson {
                 .put("conflict", namespace.conflict())
                 .put("nodes", cluster.counts())
                 .put("issues", namespace.issues());
+    }
+
+    static JsonObject mute(Mute mute) {
+        return new JsonObject()
+                .put("by", mute.by())
+                .put("reason", mute.reason())
+                .put("until", mute.until());
     }
 
     /** Returns the values in effect in configuration syntax, by the names of their fields. */

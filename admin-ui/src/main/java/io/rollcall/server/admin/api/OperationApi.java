@@ -5,17 +5,22 @@ import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.actions.AdmissionOperations;
+import io.rollcall.server.admin.actions.MuteOperations;
 import io.rollcall.server.admin.actions.RegistryOperations;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.MemberCertificate;
+import io.rollcall.server.tenant.state.Mute;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Serves the routes that clear the leader, reset the bootstrap state, block certificates
+ * Serves the routes that clear the leader, reset the bootstrap state, mute clusters, block certificates
  * and dismiss gateways. Each has the path of its confirmation page, and requires a reason as that page does.
  */
 public record OperationApi(AuditedActions actions, boolean isClustered) {
@@ -26,6 +31,11 @@ public record OperationApi(AuditedActions actions, boolean isClustered) {
                 routes,
                 "/api/v1/namespaces/{name}/clear-leader",
                 (ctx, body) -> RegistryOperations.clearLeader(Viewer.of(ctx).summary(ctx.pathParam("name"))));
+        routes.post("/api/v1/namespaces/{name}/mute", this::mute);
+        post(
+                routes,
+                "/api/v1/namespaces/{name}/unmute",
+                (ctx, body) -> MuteOperations.unmute(Viewer.of(ctx).record(ctx.pathParam("name"))));
         post(
                 routes,
                 "/api/v1/certificates/block",
@@ -66,6 +76,14 @@ public record OperationApi(AuditedActions actions, boolean isClustered) {
                 Viewer.of(ctx).summary(ctx.pathParam("name")).name(),
                 body.number("epoch", 1, Long.MAX_VALUE).orElseThrow(() -> body.missing("epoch")),
                 body.flag("force"));
+    }
+
+    private void mute(Context ctx) throws ChangeRefusedException {
+        JsonBody body = JsonBody.of(ctx, "duration", JsonBody.REASON);
+        NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
+        Duration duration = body.seconds("duration").orElseThrow(() -> body.missing("duration"));
+        Operation<Mute> operation = body.validated("duration", () -> MuteOperations.mute(namespace, duration));
+        ctx.json(NamespaceJson.mute(actions.perform(ctx, operation, body.reason())));
     }
 
     private static Operation<Done> unblock(Context ctx, JsonBody body) {

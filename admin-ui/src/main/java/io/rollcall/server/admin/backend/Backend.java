@@ -16,6 +16,7 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.Mutes;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.function.Supplier;
@@ -34,6 +35,7 @@ public record Backend(
         Enrollment enrollment,
         NamespaceDeleter deleter,
         CertificateBlocklist blocklist,
+        Mutes mutes,
         TrustPolicies policies,
         GrpcEndpoint nodePort,
         XdsApi xds,

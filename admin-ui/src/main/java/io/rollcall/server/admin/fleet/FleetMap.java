@@ -43,7 +43,13 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
      * above, and {@code names} the machines' names. A large cluster has them only for a few nodes that are not ready.
      */
     public record Group(
-            String name, String health, int ready, int expected, String cells, Map<Integer, String> names) {}
+            String name,
+            String health,
+            boolean muted,
+            int ready,
+            int expected,
+            String cells,
+            Map<Integer, String> names) {}
 
     /**
      * Builds the map for the given namespaces, which must already be sorted in display order.
@@ -81,6 +87,7 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
             groups.add(new Group(
                     namespace.name(),
                     cluster.health().label(),
+                    namespace.mute().isPresent(),
                     cluster.ready(),
                     cluster.expected(),
                     encode(nodes.cells(), withIds),

@@ -54,6 +54,10 @@ public record NamespaceModel(
         return access.allows(Role.OPERATOR, summary().name());
     }
 
+    public boolean mayMute() {
+        return access.allows(Role.OPERATOR, summary().name());
+    }
+
     public boolean mayRemove() {
         return access.allows(
                 isManaged ? Role.ADMINISTRATOR : Role.OPERATOR, summary().name());

@@ -20,7 +20,8 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
     @SuppressWarnings("ImmutableEnumChecker") // The predicates are stateless.
     public enum Show {
         ALL("All", namespace -> true),
-        ATTENTION("Needs attention", namespace -> !namespace.issues().isEmpty()),
+        ATTENTION("Needs attention", namespace -> !namespace.unmutedIssues().isEmpty()),
+        MUTED("Muted", namespace -> namespace.mute().isPresent()),
         /** Namespaces that have nodes but no leader. This is normal for a gossip cluster. */
         LEADERLESS(
                 "No leader",

@@ -20,18 +20,20 @@ import java.util.Map;
  *
  * @param now the time of rendering
  * @param rows the first {@value #MAX_ROWS} issues
+ * @param muted the muted namespaces, ordered by name
  * @param isKnown whether the gateway knows the health of the clusters (H3)
  */
-public record Alerts(Instant now, List<IssueRow> rows, int total, boolean isKnown) {
+public record Alerts(Instant now, List<IssueRow> rows, int total, List<NamespaceSummary> muted, boolean isKnown) {
 
     static final int MAX_ROWS = 25;
+    private static final int MAX_MUTED_ROWS = 5;
 
     static Alerts of(GatewayView gateway, List<NamespaceSummary> namespaces, Instant now) {
         List<IssueRow> rows = new ArrayList<>();
         gateway.issues().forEach(issue -> rows.add(new IssueRow(issue, List.of())));
         Map<Issue, List<NamespaceSummary>> shared = new LinkedHashMap<>();
         for (NamespaceSummary namespace : namespaces) {
-            for (Issue issue : namespace.issues()) {
+            for (Issue issue : namespace.unmutedIssues()) {
                 if (issue.nodes().isEmpty()) {
                     shared.computeIfAbsent(issue, first -> new ArrayList<>()).add(namespace);
                 } else {
@@ -44,6 +46,14 @@ public record Alerts(Instant now, List<IssueRow> rows, int total, boolean isKnow
                 .thenComparing(row -> row.namespaces().size() == 1)
                 .thenComparing(row -> row.issue().since(), Comparator.reverseOrder()));
         boolean isKnown = namespaces.stream().noneMatch(namespace -> namespace.health() == Health.UNKNOWN);
-        return new Alerts(now, rows.stream().limit(MAX_ROWS).toList(), rows.size(), isKnown);
+        List<NamespaceSummary> muted = namespaces.stream()
+                .filter(namespace -> namespace.mute().isPresent())
+                .toList();
+        return new Alerts(now, rows.stream().limit(MAX_ROWS).toList(), rows.size(), muted, isKnown);
+    }
+
+    /** Returns the first few muted namespaces. */
+    public List<NamespaceSummary> mutedRows() {
+        return muted.stream().limit(MAX_MUTED_ROWS).toList();
     }
 }

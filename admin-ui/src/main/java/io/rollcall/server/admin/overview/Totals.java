@@ -47,9 +47,17 @@ public record Totals(
                 Duration.between(now, certificateExpiry));
     }
 
+    /** Omits the muted clusters, which {@link #muted} counts. */
     public long count(Health health) {
         return namespaces.stream()
-                .filter(namespace -> namespace.health() == health)
+                .filter(namespace ->
+                        namespace.health() == health && namespace.mute().isEmpty())
+                .count();
+    }
+
+    public long muted() {
+        return namespaces.stream()
+                .filter(namespace -> namespace.mute().isPresent())
                 .count();
     }
 

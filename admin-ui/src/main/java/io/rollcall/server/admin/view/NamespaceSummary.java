@@ -1,12 +1,18 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.Severity;
+import io.rollcall.server.tenant.state.Mute;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of a namespace.
@@ -17,7 +23,8 @@ import java.util.Optional;
  * @param hasDisks whether a member of the current epoch has kept the cluster's state on disk
  * @param term the recorded Raft term, or 0 if there is none
  * @param cluster the health, and the states of the nodes
- * @param issues the issues that need an administrator's attention, most severe first
+ * @param mute the mute that is in effect
+ * @param issues all issues, most severe first
  */
 public record NamespaceSummary(
         String name,
@@ -30,7 +37,14 @@ public record NamespaceSummary(
         long term,
         Optional<Conflict> conflict,
         ClusterHealth cluster,
+        Optional<Mute> mute,
         List<Issue> issues) {
+    /** The causes that concern the gateway or credentials. No planned work on a cluster explains them. */
+    private static final Set<String> NEVER_MUTED = Stream.concat(
+                    Stream.of(AlarmType.values()).map(type -> type.name().toLowerCase(Locale.ROOT)),
+                    Stream.of("store_unwritable", "clock_skew"))
+            .collect(Collectors.toUnmodifiableSet());
+
     /** Two nodes were reported as the leader. The fields are those of the proto message {@code LeaderConflict}. */
     public record Conflict(long term, int leaderId, int claimantId, int reportedBy) {}
 
@@ -52,8 +66,17 @@ public record NamespaceSummary(
         return cluster.health();
     }
 
-    /** Returns the highest severity of any issue, or empty if there are no issues. */
+    /** Returns the issues that need attention, most severe first. A mute leaves out those of the cluster itself. */
+    public List<Issue> unmutedIssues() {
+        return mute.isEmpty()
+                ? issues
+                : issues.stream()
+                        .filter(issue -> NEVER_MUTED.contains(issue.cause()))
+                        .toList();
+    }
+
+    /** Returns the highest severity of the issues that need attention, or empty if there are none. */
     public Optional<Severity> worstSeverity() {
-        return issues.stream().map(Issue::severity).min(Comparator.naturalOrder());
+        return unmutedIssues().stream().map(Issue::severity).min(Comparator.naturalOrder());
     }
 }

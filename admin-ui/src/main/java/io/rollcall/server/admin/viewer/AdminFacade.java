@@ -24,6 +24,9 @@ import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.Mute;
+import io.rollcall.server.tenant.state.Mutes;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -190,6 +193,19 @@ public final class AdminFacade {
         }
     }
 
+    /** See {@link Mutes#start}. Requires an operator of the namespace. */
+    public Mute mute(Actor actor, NamespaceRecord namespace, Duration duration, String reason)
+            throws IOException, ChangeRefusedException {
+        access.require(Role.OPERATOR, namespace.name());
+        return backend.mutes().start(actor.administrator(), namespace, duration, reason);
+    }
+
+    /** See {@link Mutes#end}. Requires an operator of the namespace. */
+    public void unmute(Actor actor, NamespaceRecord namespace) throws IOException, ChangeRefusedException {
+        access.require(Role.OPERATOR, namespace.name());
+        backend.mutes().end(actor.administrator(), namespace);
+    }
+
     /** Returns the user's namespaces, ordered by name. */
     public List<NamespaceSummary> namespaces() {
         return backend.registry().all().stream()
@@ -317,6 +333,7 @@ public final class AdminFacade {
                 state.leader().term(),
                 conflict(state.leader()),
                 cluster,
+                backend.mutes().active(name),
                 backend.attention().of(name, cluster));
     }
 

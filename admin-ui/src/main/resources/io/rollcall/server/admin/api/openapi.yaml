@@ -28,7 +28,7 @@ paths:
       summary: List the namespaces
       parameters:
         - {name: q, in: query, schema: {type: string}, description: Text that the name must contain.}
-        - {name: show, in: query, schema: {type: string, enum: [all, attention, leaderless, empty]}}
+        - {name: show, in: query, schema: {type: string, enum: [all, attention, muted, leaderless, empty]}}
         - {name: sort, in: query, schema: {type: string, enum: [name, severity, nodes]}}
       responses:
         "200":
@@ -72,7 +72,7 @@ paths:
       summary: Delete a namespace
       description: >-
         Deletes a namespace that the configuration file does not define. Closes
-        its connections, and removes its keys, nodes, certificate blocks and the roles in it. The audit
+        its connections, and removes its keys, nodes, certificate blocks, mute and the roles in it. The audit
         records are kept. Requires an administrator of all namespaces or, for a managed namespace, of its team.
       requestBody:
         required: true
@@ -244,6 +244,40 @@ paths:
       description: >-
         Keeps the epoch and all sessions. The next leader report is accepted with any term or without one. Requires an
         operator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/mute:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: muteCluster
+      tags: [namespaces]
+      summary: Mute the cluster for planned work
+      description: >-
+        The cluster raises no health alerts until the mute ends. Its health and its revision do not change. The mute
+        replaces any earlier one. Requires an operator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewMute"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Mute"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/unmute:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: unmuteCluster
+      tags: [namespaces]
+      summary: End the cluster's mute early
+      description: Also succeeds if the cluster is not muted. Requires an operator of the namespace.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
@@ -905,6 +939,13 @@ components:
           description: The current epoch, so that a repeated request cannot reset the namespace twice.
         force: {type: boolean, default: false, description: Whether to reset even though nodes are running.}
         reason: {type: string, minLength: 1, maxLength: 200}
+    NewMute:
+      type: object
+      additionalProperties: false
+      required: [duration, reason]
+      properties:
+        duration: {type: integer, minimum: 1, maximum: 604800, description: "How long the mute lasts, from now."}
+        reason: {type: string, minLength: 1, maxLength: 200}
     NamespaceDefinition:
       type: object
       additionalProperties: false
@@ -1044,7 +1085,7 @@ components:
     Cluster:
       type: object
       required: [health, since, expected, software, revision, epoch, run, bootstrap, bootstrap_policy, term, leader, conflict,
-        nodes, issues]
+        nodes, issues, mute]
       properties:
         health:
           type: string
@@ -1054,6 +1095,9 @@ components:
           type: [string, "null"]
           format: date-time
           description: When the oldest present fault began. Null unless the cluster is down or degraded.
+        mute:
+          oneOf: [{$ref: "#/components/schemas/Mute"}, {type: "null"}]
+          description: Null unless the cluster is muted now.
         expected: {type: integer, description: The number of nodes that should be ready.}
         software: {type: string, description: "What the members run, such as etcd, or an empty string."}
         revision: {type: integer, format: int64}
@@ -1169,6 +1213,13 @@ components:
         name: {type: string}
         cause: {type: string, enum: [unconfigured, damaged, deleting]}
         nodes: {type: integer, description: "The number of stored nodes, or 0 if the data is damaged."}
+    Mute:
+      type: object
+      required: [by, reason, until]
+      properties:
+        by: {type: string, description: The user or API token that muted the cluster.}
+        reason: {type: string}
+        until: {type: string, format: date-time}
     Leader:
       type: object
       required: [node_id, host, port]

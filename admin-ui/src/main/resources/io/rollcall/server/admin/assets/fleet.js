@@ -159,7 +159,7 @@ function draw(redrawAll) {
   }
   const focused = document.activeElement;
   const changed = [];
-  fleet.groups.forEach(({ name, health, ready, expected, names, cells: text }, i) => {
+  fleet.groups.forEach(({ name, health, muted, ready, expected, names, cells: text }, i) => {
     const group = groups.get(name) ?? create(name);
     groups.set(name, group);
     if (list.children[i] !== group.element) list.insertBefore(group.element, list.children[i] ?? null);
@@ -174,9 +174,11 @@ function draw(redrawAll) {
     }
     group.names = names;
     group.element.dataset.health = health;
+    group.element.classList.toggle('is-muted', muted);
+    const state = muted ? `${health}, muted` : health;
     group.count.textContent = `${number(ready)}/${number(expected)}`;
-    group.count.title = `${health}, ${ready} of ${expected} ready`;
-    group.text.textContent = `${health}: ${group.description}`;
+    group.count.title = `${state}, ${ready} of ${expected} ready`;
+    group.text.textContent = `${state}: ${group.description}`;
   });
   changed.forEach(paint); // Paint only after all namespaces are laid out, so that their widths are final.
   if (focused !== document.activeElement && focused.isConnected) focused.focus();

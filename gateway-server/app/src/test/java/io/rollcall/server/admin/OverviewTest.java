@@ -47,10 +47,10 @@ class OverviewTest extends GatewayConsoleTest {
         assertThat(map.get("cells").asInt()).isEqualTo(7);
         assertThat(map.get("groups").get(0).toString())
                 .isEqualTo(
-                        "{\"name\":\"sick\",\"health\":\"degraded\",\"ready\":2,\"expected\":4,\"cells\":\"+11rf2+6r\",\"names\":{}}");
+                        "{\"name\":\"sick\",\"health\":\"degraded\",\"muted\":false,\"ready\":2,\"expected\":4,\"cells\":\"+11rf2+6r\",\"names\":{}}");
         assertThat(map.get("groups").get(1).toString())
                 .isEqualTo(
-                        "{\"name\":\"calm\",\"health\":\"healthy\",\"ready\":3,\"expected\":3,\"cells\":\"+1Rr2\",\"names\":{}}");
+                        "{\"name\":\"calm\",\"health\":\"healthy\",\"muted\":false,\"ready\":3,\"expected\":3,\"cells\":\"+1Rr2\",\"names\":{}}");
         assertThat(map.get("groups")).hasSize(2);
     }
 

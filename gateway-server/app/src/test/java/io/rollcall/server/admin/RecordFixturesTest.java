@@ -30,6 +30,7 @@ import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import io.rollcall.server.tenant.state.MemberCertificate;
+import io.rollcall.server.tenant.state.Mute;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;
@@ -109,6 +110,7 @@ class RecordFixturesTest {
             case ENROLLED_IDENTITY -> EnrolledIdentity.class;
             case ENROLLED_KEY -> EnrolledKey.class;
             case NAMESPACE_DELETION -> NamespaceDeletion.class;
+            case MUTE -> Mute.class;
             case UPTIME -> Class.forName("io.rollcall.server.tenant.state.Uptime$Running");
             case RESTORE -> RestoreRecord.class;
             case METRICS_TOKEN, API_TOKEN_NAME, IMPORTED_TOKEN, GATEWAY_CA -> String.class;

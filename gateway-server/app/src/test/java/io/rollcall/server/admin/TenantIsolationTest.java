@@ -176,6 +176,8 @@ class TenantIsolationTest extends GatewayConsoleTest {
                 "/namespaces/%s/settings",
                 "/namespaces/%s/rotate-ca",
                 "/namespaces/%s/clear-leader",
+                "/namespaces/%s/mute",
+                "/namespaces/%s/unmute",
                 "/namespaces/%s/join-tokens/" + NODE + "/revoke",
                 "/namespaces/%s/revoke-nodes?node=" + NODE,
                 "/namespaces/%s/evict-nodes?node=" + NODE,

@@ -97,6 +97,7 @@ public final class ApiPart {
         metrics.addBudgetMetrics(quotas.budget().memory());
         metrics.addClusterMetrics(cluster, forwarding);
         metrics.addEnrollmentMetrics(tenants.enrollment());
+        metrics.addMuteMetrics(tenants.mutes());
         metrics.addExpiryMetrics(fileExpiry, access.nodeCredentials(), base.clock());
     }
 

@@ -18,6 +18,7 @@ import io.rollcall.server.tenant.deletion.DeletionService;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.namespace.NamespaceImport;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.Mutes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -30,6 +31,7 @@ public record TenantPart(
         CertificateBlocklist blocklist,
         TrustPolicies policies,
         Enrollment enrollment,
+        Mutes mutes,
         NamespaceImport imports) {
     /** @throws IOException if the store or the master key cannot be read */
     public static TenantPart load(
@@ -56,7 +58,8 @@ public record TenantPart(
         // The import comes first, so that no record is served that the file has replaced or removed since the last run.
         NamespaceImport imports = new NamespaceImport(base.config(), enrollment.editor(), loader, reports);
         enrollment.served().update();
-        return new TenantPart(records, quotas, blocklist, policies, enrollment, imports);
+        Mutes mutes = new Mutes(records, enrollment.state().namespaces().records(), base::changed, base.clock());
+        return new TenantPart(records, quotas, blocklist, policies, enrollment, mutes, imports);
     }
 
     /**
@@ -67,6 +70,6 @@ public record TenantPart(
     public DeletionService attach(BasePart base, Registry registry, Cluster cluster) throws IOException {
         registry.refuseCallers(policies::isRevoked);
         enrollment.collector().attach(registry);
-        return new DeletionService(base, records, registry, cluster, enrollment, blocklist);
+        return new DeletionService(base, records, registry, cluster, enrollment, blocklist, mutes);
     }
 }

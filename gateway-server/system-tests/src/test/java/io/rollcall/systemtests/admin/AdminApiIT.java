@@ -51,6 +51,8 @@ class AdminApiIT {
             "{'name': '{name}'}",
             "POST /namespaces/{name}/reset",
             "{'epoch': {epoch}, 'force': true, 'reason': 'a test'}",
+            "POST /namespaces/{name}/mute",
+            "{'duration': 60, 'reason': 'a test'}",
             "PATCH /namespaces/{name}",
             "{'node_timeout': '3h'}",
             "POST /certificates/block",
@@ -186,6 +188,8 @@ class AdminApiIT {
                         "POST /namespaces/{name}/evict-nodes",
                         "POST /namespaces/{name}/remove-nodes",
                         "POST /namespaces/{name}/clear-leader",
+                        "POST /namespaces/{name}/mute",
+                        "POST /namespaces/{name}/unmute",
                         "POST /namespaces/{name}/reset",
                         "POST /certificates/block",
                         "POST /certificates/unblock");
@@ -262,6 +266,7 @@ class AdminApiIT {
         JsonNode details = api.ok("GET /namespaces/" + namespace);
         return List.of(
                         details.get("revision"),
+                        details.get("mute"),
                         details.get("enrollment"),
                         backend.admin().joinTokens(namespace).stream()
                                 .map(JoinTokenRecord::revocation)

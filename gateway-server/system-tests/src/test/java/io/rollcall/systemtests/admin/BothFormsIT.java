@@ -36,8 +36,8 @@ class BothFormsIT {
             List.of("node evict NAMESPACE 1 node/2 --yes", "cluster reset NAMESPACE --force --reason test --yes");
 
     /** The fields that the node port does not reveal. */
-    private static final List<String> ADMINISTRATORS_ONLY =
-            List.of("name", "enrollment", "certificate_expires_at", "source_address", "leader_claim", "likely_cause");
+    private static final List<String> ADMINISTRATORS_ONLY = List.of(
+            "name", "enrollment", "certificate_expires_at", "source_address", "leader_claim", "likely_cause", "mute");
 
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(OperatedCluster::configure);

@@ -142,6 +142,7 @@ class OpenApiIT {
         api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['alpha']}");
         api.ok("POST /api-tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'lifetime': 86400}");
 
+        api.ok("POST /namespaces/alpha/mute", "{'duration': 3600, 'reason': 'a test'}");
         api.ok("POST /teams", "{'name': 'ml'}");
         api.ok("PATCH /teams/ml", "{'max_namespaces': 3}");
         String event = api.ok("GET /audit").at("/events/0/id").asText();
@@ -170,6 +171,7 @@ class OpenApiIT {
         enrollment.enroll(enrollment.addToken("old", "token0000001", 1, Duration.ZERO), "node/1", Duration.ZERO);
         api.ok("POST /namespaces/old/remove-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/revoke-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
+        api.ok("POST /namespaces/alpha/unmute", reason);
         api.ok("POST /namespaces/alpha/clear-leader", "{'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
         api.ok("POST /gateways/" + fixture.gatewayId("stopped") + "/dismiss", reason);

@@ -50,6 +50,8 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces/vision-train/evict-nodes?node=17",
             "/namespaces/vision-train/reset",
             "/namespaces/vision-train/clear-leader",
+            "/namespaces/vision-train/mute",
+            "/namespaces/vision-train/unmute",
             "/namespaces/vision-train/events",
             "/namespaces/vision-train/settings",
             "/certificates/block?member=vision-train/node/11&serial=1f2e",
@@ -162,6 +164,8 @@ class PageWalkIT extends ChromiumIT {
         visit("", "/namespaces/vision-train/nodes/17");
         fixture.callWithExpiredToken("troubled", 17);
         visit("refused-", "/namespaces/troubled/nodes/17", "/connect?namespace=troubled&node=17");
+        fixture.submit("/namespaces/troubled/mute", Map.of("duration", "2h", "reason", "long".repeat(50)));
+        visit("muted-", "/", "/namespaces", "/namespaces/troubled");
 
         fixture.gateway.sample(150);
         visit("restarted-", "/namespaces/vision-train", "/namespaces/vision-train/nodes/11", "/security");

@@ -42,6 +42,7 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditTrail;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
+import io.rollcall.server.tenant.state.Mutes;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -240,6 +241,14 @@ public final class GatewayMetrics implements AutoCloseable {
                     .tag("result", result)
                     .register(meters);
         }
+    }
+
+    /** The label {@code namespace} puts this metric into a team's own scrape, whose alert rules need it too. */
+    public void addMuteMetrics(Mutes mutes) {
+        addNamespaceGauge(
+                "rollcall.health.muted",
+                "Whether the health alerts skip the cluster (1) or not (0), as they do for muted and throwaway namespaces.",
+                namespace -> mutes.skipsHealthAlerts(namespace.name()) ? 1 : 0);
     }
 
     public void addHandshakeMetrics(SocketTracker sockets) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   ENROLLED_IDENTITY   alpha/k3…/node/3     ─▶ {"key": FINGERPRINT, …}
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
  *   NAMESPACE_DELETION  alpha                ─▶ {"by": "anna", "completion": …}
+ *   MUTE                alpha                ─▶ {"by": "anna", "reason": "upgrade", "until": …}
  *   METRICS_TOKEN       generated            ─▶ the token for /metrics
  *   GATEWAY_CA          accepted             ─▶ the id of the CA of the server certificate
  *   UPTIME              latest               ─▶ {"at": the time at which a gateway was last running}
@@ -67,6 +68,7 @@ public interface RecordStore {
         ENROLLED_IDENTITY(Scope.NAMESPACE),
         ENROLLED_KEY(Scope.NAMESPACE),
         NAMESPACE_DELETION(Scope.NAMESPACE),
+        MUTE(Scope.NAMESPACE),
         METRICS_TOKEN(Scope.GATEWAY),
         UPTIME(Scope.GATEWAY),
         GATEWAY_CA(Scope.GATEWAY),

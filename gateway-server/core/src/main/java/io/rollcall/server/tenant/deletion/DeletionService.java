@@ -17,6 +17,7 @@ import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.Mutes;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.NamespaceDeletion.Completion;
 import io.rollcall.server.tenant.state.Namespaces;
@@ -77,7 +78,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             Registry registry,
             Cluster cluster,
             Enrollment enrollment,
-            CertificateBlocklist blocklist)
+            CertificateBlocklist blocklist,
+            Mutes mutes)
             throws IOException {
         deletions = new Deletions(base, records, registry, cluster.audit());
         Namespaces namespaces = enrollment.state().namespaces().records();
@@ -90,7 +92,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         this.registry = registry;
         alarms = base.alarms();
         kinds = List.of(
-                blocklist::removeAll, (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
+                blocklist::removeAll,
+                mutes::remove,
+                (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
 
         idle = new IdleCollector(
                 base, enrollment.state(), registry, deleter, cluster.audit(), this::havePeersPublished);

@@ -1,0 +1,102 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Stores the latest {@link Mute} of each namespace. A mute ends without a write, so it also ends while the store is
+ * unwritable. Its record stays until the next mute replaces it or the namespace is deleted. Thread-safe.
+ */
+public final class Mutes {
+    private final StoredRecords<Mute> records;
+    private final Namespaces namespaces;
+    private final Clock clock;
+
+    /**
+     * @param onChange receives the namespace whose mute this gateway or another has written; must not block
+     * @throws IOException if the store cannot be read
+     */
+    public Mutes(RecordStore store, Namespaces namespaces, Consumer<NamespaceName> onChange, Clock clock)
+            throws IOException {
+        this.records = new StoredRecords<>(
+                store, RecordStore.Kind.MUTE, Mute.class, (mute, before, after) -> NamespaceName.parse(
+                                mute.namespace().name())
+                        .ifPresent(onChange));
+        this.namespaces = namespaces;
+        this.clock = clock;
+    }
+
+    /** Returns the mute that is in effect now. Reads only memory, and never blocks. */
+    public Optional<Mute> active(NamespaceName name) {
+        // The records arrive on separate watches, so a deleted namespace's mute may still be cached for the next one.
+        return records.get(name.value())
+                .filter(mute -> clock.instant().isBefore(mute.until()))
+                .filter(mute -> namespaces
+                        .find(name.value())
+                        .filter(namespace ->
+                                namespace.id().equals(mute.namespace().id()))
+                        .isPresent());
+    }
+
+    /** Returns whether a namespace is muted or is a throwaway namespace. Reads only memory, and never blocks. */
+    public boolean skipsHealthAlerts(NamespaceName name) {
+        return active(name).isPresent()
+                || namespaces
+                        .find(name.value())
+                        .map(NamespaceRecord::issued)
+                        .map(ManagedNamespace::throwaway)
+                        .isPresent();
+    }
+
+    /**
+     * Mutes a cluster from now on, and replaces any earlier mute. Blocks while it writes to the store.
+     *
+     * @throws IllegalArgumentException if the duration is not {@linkplain Mute#requireValid valid}
+     * @throws WriteConflictException if the namespace has been deleted, or another request changed it or its mute first
+     */
+    public Mute start(Administrator by, NamespaceRecord namespace, Duration duration, String reason)
+            throws IOException {
+        String user = by.displayName() == null ? by.name() : by.displayName() + " (" + by.name() + ")";
+        Mute mute = new Mute(ref(namespace), user, reason, clock.instant().plus(Mute.requireValid(duration)));
+        Mute previous = records.refresh(namespace.name()).orElse(null);
+        records.replace(namespace.name(), previous, mute, conditions(by, namespace));
+        return mute;
+    }
+
+    /**
+     * Ends a cluster's mute, if it has one. Blocks while it writes to the store.
+     *
+     * @throws WriteConflictException in the same cases as {@link #start}
+     */
+    public void end(Administrator by, NamespaceRecord namespace) throws IOException {
+        remove(namespace.name(), conditions(by, namespace));
+    }
+
+    /** Deletes a namespace's record, if it has one, provided that all of the {@code conditions} hold. */
+    public void remove(String namespace, List<Change> conditions) throws IOException {
+        // Another gateway may just have written the record.
+        Optional<Mute> latest = records.refresh(namespace);
+        if (latest.isPresent()) {
+            records.replace(namespace, latest.get(), null, conditions);
+        }
+    }
+
+    /** A write that followed the namespace's deletion would leave a record behind, or affect the name's next user. */
+    private List<Change> conditions(Administrator by, NamespaceRecord namespace) {
+        return by.and(List.of(namespaces.condition(ref(namespace))));
+    }
+
+    private static Ref ref(NamespaceRecord namespace) {
+        return new Ref(namespace.name(), namespace.id());
+    }
+}
