@@ -80,7 +80,7 @@ public record NamespaceApi(Clock clock) {
     private static void list(Context ctx) {
         AdminFacade facade = Viewer.of(ctx).facade();
         NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME);
-        List<JsonObject> served = query.select(facade.namespaces()).stream()
+        List<JsonObject> served = query.select(facade.namespaces(), facade.namespacesOfMachine(query.text())).stream()
                 .map(summary -> NamespaceJson.summary(summary, facade.enrollment()))
                 .toList();
         List<Unserved> unserved =

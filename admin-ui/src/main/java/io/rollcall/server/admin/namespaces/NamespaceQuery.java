@@ -6,13 +6,14 @@ import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
  * The filter, sort order and page of the namespace list, as given in a query string such as
  * {@code ?q=raft&show=attention&sort=name&page=2}.
  *
- * @param text a lower-case substring of the name, or empty to match all
+ * @param text in lower case, a substring of the namespace's name or the whole name of a machine; empty matches all
  * @param page the page number, starting at 1
  */
 public record NamespaceQuery(String text, Show show, NamespaceOrder order, int page) {
@@ -55,10 +56,15 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
                 parameters.number("page", 1, 1, Integer.MAX_VALUE));
     }
 
-    /** Returns all matching namespaces in order, without pagination. */
-    public List<NamespaceSummary> select(List<NamespaceSummary> all) {
+    /**
+     * Returns all matching namespaces in order, without pagination.
+     *
+     * @param ofMachine the namespaces that have a node on the machine that the text names
+     */
+    public List<NamespaceSummary> select(List<NamespaceSummary> all, Set<String> ofMachine) {
         return all.stream()
-                .filter(namespace -> namespace.name().contains(text) && show.predicate.test(namespace))
+                .filter(namespace -> namespace.name().contains(text) || ofMachine.contains(namespace.name()))
+                .filter(show.predicate)
                 .sorted(order.comparator())
                 .toList();
     }

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.namespaces;
 
 import io.rollcall.server.admin.view.NamespaceSummary;
-import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,21 +14,28 @@ import java.util.stream.Collectors;
  * @param found the number of matching namespaces
  * @param rows the namespaces on the current page
  * @param managed the names of the managed namespaces among the rows
+ * @param ofMachine the names of the namespaces that have a node on the machine that the query's text names
  */
 public record NamespacesModel(
-        NamespaceQuery query, int total, int found, List<NamespaceSummary> rows, Set<String> managed) {
+        NamespaceQuery query,
+        int total,
+        int found,
+        List<NamespaceSummary> rows,
+        Set<String> managed,
+        Set<String> ofMachine) {
     static final int PAGE_SIZE = 50;
 
-    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces, EnrollmentFacade enrollment) {
-        List<NamespaceSummary> selected = query.select(namespaces);
+    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces, AdminFacade facade) {
+        Set<String> ofMachine = facade.namespacesOfMachine(query.text());
+        List<NamespaceSummary> selected = query.select(namespaces, ofMachine);
         int page = Math.min(query.page(), pages(selected.size()));
         List<NamespaceSummary> rows =
                 selected.stream().skip((page - 1L) * PAGE_SIZE).limit(PAGE_SIZE).toList();
         Set<String> managed = rows.stream()
                 .map(NamespaceSummary::name)
-                .filter(name -> enrollment.namespace(name).isPresent())
+                .filter(name -> facade.enrollment().namespace(name).isPresent())
                 .collect(Collectors.toSet());
-        return new NamespacesModel(query.onPage(page), namespaces.size(), selected.size(), rows, managed);
+        return new NamespacesModel(query.onPage(page), namespaces.size(), selected.size(), rows, managed, ofMachine);
     }
 
     private static int pages(int rows) {
@@ -37,6 +44,11 @@ public record NamespacesModel(
 
     public int pages() {
         return pages(found);
+    }
+
+    /** Returns the path of a namespace's node list, filtered by the machine that the query names. */
+    public String machinePath(NamespaceSummary namespace) {
+        return SearchPage.nodeList(namespace.name(), query.text());
     }
 
     /** Returns the 1-based position of this page's first row within the whole list. */

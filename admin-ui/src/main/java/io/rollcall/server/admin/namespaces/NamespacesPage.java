@@ -28,7 +28,7 @@ public record NamespacesPage(Pages pages) {
         boolean mayManage = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         UnservedModel unserved = new UnservedModel(facade.enrollment().unserved(), mayManage);
         List<NamespaceSummary> all = facade.namespaces();
-        NamespacesModel model = NamespacesModel.of(query, all, facade.enrollment());
+        NamespacesModel model = NamespacesModel.of(query, all, facade);
         ApiEquivalent api =
                 new ApiEquivalent("/api/v1/namespaces" + query.onPage(1).queryString());
         return View.ofAll(

@@ -9,13 +9,14 @@ import io.rollcall.server.admin.viewer.Viewer;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Serves {@code /search?q=…} by redirecting: {@code alpha} goes to that namespace, {@code alpha/17} to that node,
- * {@code alpha/gpu} or a machine's whole name to the filtered node list, and
- * any other text to the namespace list filtered by the text.
+ * and {@code alpha/gpu} to the filtered node list, as does a machine that is in only one cluster. Any other text goes to
+ * the namespace list, whose filter also finds all clusters of a machine.
  */
 public final class SearchPage {
     private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*(.+)");
@@ -39,13 +40,13 @@ public final class SearchPage {
                     ? "/namespaces/" + node.group(1) + "/nodes/" + node.group(2)
                     : nodeList(node.group(1), node.group(2));
         }
-        return facade.enrollment()
-                .namespaceOfMachine(text)
-                .map(namespace -> nodeList(namespace, text))
-                .orElse("/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8));
+        Set<String> namespaces = facade.namespacesOfMachine(text);
+        return namespaces.size() == 1
+                ? nodeList(namespaces.iterator().next(), text)
+                : "/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    private static String nodeList(String namespace, String text) {
+    static String nodeList(String namespace, String text) {
         return "/namespaces/" + namespace + new QueryString().with("text", text);
     }
 }

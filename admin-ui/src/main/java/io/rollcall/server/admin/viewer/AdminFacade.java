@@ -214,6 +214,26 @@ public final class AdminFacade {
                 .toList();
     }
 
+    /**
+     * Returns the user's namespaces that have a node on a machine. The nodes of an external CA have no machine names,
+     * so this also compares the hosts that the nodes advertise.
+     *
+     * @param machine a whole machine name, host name or IP address, in any case
+     */
+    public Set<String> namespacesOfMachine(String machine) {
+        if (machine.isEmpty()) {
+            return Set.of();
+        }
+        Stream<String> advertising = backend.registry().all().stream()
+                .filter(namespace -> access.canView(namespace.name().value()))
+                .filter(namespace -> ClusterHealth.of(backend.registry(), namespace)
+                        .nodes()
+                        .anyMatch(node -> hasHost(node, machine)))
+                .map(namespace -> namespace.name().value());
+        return Stream.concat(enrollment().namespacesOfMachine(machine), advertising)
+                .collect(Collectors.toSet());
+    }
+
     /** Returns a namespace's summary, which omits the node list, or empty if the namespace does not exist. */
     public Optional<NamespaceSummary> summary(String name) {
         return find(name).map(this::summary);
@@ -335,6 +355,12 @@ public final class AdminFacade {
                 cluster,
                 backend.mutes().active(name),
                 backend.attention().of(name, cluster));
+    }
+
+    private static boolean hasHost(NodeHealth node, String host) {
+        String address = node.address();
+        String withoutPort = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+        return withoutPort.equalsIgnoreCase(host) || withoutPort.equalsIgnoreCase("[" + host + "]");
     }
 
     private static LeaderView leader(NamespaceState state, Node node) {

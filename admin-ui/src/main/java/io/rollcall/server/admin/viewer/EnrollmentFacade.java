@@ -37,6 +37,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -440,14 +441,13 @@ public final class EnrollmentFacade {
                 .toList();
     }
 
-    /** Returns the first of the user's namespaces in which a machine has this name, ignoring case. */
-    public Optional<String> namespaceOfMachine(String machine) {
+    /** Returns the user's namespaces in which an enrolled machine has this name, ignoring case. May repeat a name. */
+    Stream<String> namespacesOfMachine(String machine) {
         return enrollment.state().identities().named(machine).stream()
                 .map(EnrolledIdentity::namespace)
                 .filter(ref ->
                         namespace(ref.name()).filter(it -> it.ref().equals(ref)).isPresent())
-                .map(ManagedNamespace.Ref::name)
-                .min(Comparator.naturalOrder());
+                .map(ManagedNamespace.Ref::name);
     }
 
     public Optional<EnrolledIdentity> identity(String namespace, IdentityName name) {

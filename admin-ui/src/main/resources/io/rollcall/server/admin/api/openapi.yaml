@@ -27,7 +27,7 @@ paths:
       tags: [namespaces]
       summary: List the namespaces
       parameters:
-        - {name: q, in: query, schema: {type: string}, description: Text that the name must contain.}
+        - {name: q, in: query, schema: {type: string}, description: "Text that the name must contain, or the whole name or advertised host of a node's machine."}
         - {name: show, in: query, schema: {type: string, enum: [all, attention, muted, leaderless, empty]}}
         - {name: sort, in: query, schema: {type: string, enum: [name, severity, nodes]}}
       responses:
