@@ -14,7 +14,8 @@
         <p class="small"><a href="/namespaces?show=attention">${Formats.number(model.total() - model.rows().size())} more</a></p>
     @endif
     @if(!model.muted().isEmpty())
-    <ul class="issues mutes" aria-label="Muted clusters">
+    <h2 class="mutes">Muted <span class="num">${Formats.number(model.muted().size())}</span></h2>
+    <ul class="issues mutes">
         @for(var namespace : model.mutedRows())
         <li class="issue is-muted">
             <span class="sign" aria-hidden="true">–</span>
@@ -24,7 +25,7 @@
         @endfor
     </ul>
     @if(model.muted().size() > model.mutedRows().size())
-        <p class="small"><a href="/namespaces?show=muted">${Formats.number(model.muted().size() - model.mutedRows().size())} more muted</a></p>
+        <p class="small"><a href="/namespaces?show=muted">${Formats.number(model.muted().size() - model.mutedRows().size())} more</a></p>
     @endif
     @endif
 </section>
