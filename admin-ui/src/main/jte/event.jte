@@ -17,7 +17,10 @@
         <dt>Kind</dt><dd>${Formats.capitalized(event.kind().name())}</dd>
         @if(event.origin() == EventOrigin.LOCAL)<dt>Scope</dt><dd>Local: other gateways do not list this event</dd>@endif
         <dt>Namespace</dt><dd>@if(event.namespace().isEmpty())<span class="muted">none or unverified</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</dd>
-        @if(event.node().isPresent() && !event.namespace().isEmpty())<dt>Node</dt><dd><a href="/namespaces/${event.namespace()}/nodes/${event.node().getAsInt()}">${event.node().getAsInt()}</a></dd>@endif
+        @if(!event.nodes().isEmpty())
+        !{var linked = event.nodes().stream().limit(50).toList();}
+        <dt>${linked.size() == 1 ? "Node" : "Nodes"}</dt><dd class="event-nodes">@for(int node : linked)<a href="/namespaces/${event.namespace()}/nodes/${node}">${node}</a> @endfor@if(linked.size() < event.nodes().size())<span>and ${Formats.number(event.nodes().size() - linked.size())} more</span>@endif</dd>
+        @endif
         @if(!event.caller().isEmpty())<dt>${event.isCallerUnverified() ? "Claimed identity" : "Caller"}</dt><dd><code>${event.caller()}</code></dd>@endif
         @if(!event.address().isEmpty())<dt>Address</dt><dd><code>${event.address()}</code></dd>@endif
         @if(!event.certificate().isEmpty())<dt>Certificate</dt><dd>serial <code>${event.certificate()}</code></dd>@endif

@@ -113,11 +113,7 @@
 @endif
 <section class="card" aria-labelledby="h-events">
     <h2 id="h-events">Events</h2>
-    @if(model.events().isEmpty())
-        <p class="muted">No events since the gateway started.</p>
-    @else
-        @template.part.eventlist(events = model.events(), now = model.now())
-        <p class="small"><a href="/namespaces/${model.namespace()}/events?node=${model.id()}">View all events</a></p>
-    @endif
+    @template.part.eventlist(events = model.events(), now = model.now())
+    <p class="small"><a href="/namespaces/${model.namespace()}/events?node=${model.id()}">View all events</a></p>
 </section>
 </div>

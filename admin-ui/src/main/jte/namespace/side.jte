@@ -17,12 +17,8 @@
     @endif
     <section class="card" aria-labelledby="h-changes" data-testid="changes">
         <h2 id="h-changes">Recent changes</h2>
-        @if(model.changes().events().isEmpty())
-            <p class="muted">No changes since the gateway started.</p>
-        @else
-            @template.part.eventlist(events = model.changes().events(), now = model.now())
-            <p class="small"><a href="/namespaces/${summary.name()}/events">View all events</a></p>
-        @endif
+        @template.part.eventlist(events = model.changes(), now = model.now())
+        <p class="small"><a href="/namespaces/${summary.name()}/events">View all events</a></p>
     </section>
     <details class="card" id="quotas" open="${model.nearlyFullQuotas() > 0}" data-testid="quotas">
         <summary id="quotas-summary"><h2>Quotas</h2>@if(model.nearlyFullQuotas() > 0)<span class="sign warning">${model.nearlyFullQuotas()} nearly full</span>@else<span class="muted">within limits</span>@endif</summary>

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin;
 
+import com.google.common.primitives.Ints;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -160,9 +161,11 @@ public record ConsoleAudit(Audit audit, Clock clock) {
     }
 
     private AuditEvent event(String user, String address, UserAction action) {
-        return event(Kind.CONSOLE_ACTION, namespace(action), user, address)
+        AuditEvent event = event(Kind.CONSOLE_ACTION, namespace(action), user, address)
                 .with("method", action.name())
                 .with("details", action.details());
+        Integer node = Ints.tryParse(action.node());
+        return node == null ? event : event.with("node", node);
     }
 
     private static @Nullable NamespaceName namespace(UserAction action) {

@@ -33,7 +33,7 @@ public final class SampleEvents {
                 "",
                 "",
                 "",
-                OptionalInt.of(node),
+                List.of(node),
                 EventOrigin.AUDIT_LOG);
     }
 
@@ -69,8 +69,8 @@ public final class SampleEvents {
                 message,
                 "remedy for " + reason,
                 namespace.isEmpty()
-                        ? OptionalInt.empty()
-                        : OptionalInt.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
+                        ? List.of()
+                        : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
                 EventOrigin.AUDIT_LOG);
     }
 

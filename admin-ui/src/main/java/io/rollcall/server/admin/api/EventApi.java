@@ -1,5 +1,8 @@
 package io.rollcall.server.admin.api;
 
+import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventKind;
+import io.javalin.http.BadRequestResponse;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.events.EventRequests;
 import io.rollcall.server.admin.page.Parameters;
@@ -11,6 +14,7 @@ import java.util.List;
 
 /**
  * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{event}}.
+ * Unlike the page, it lists all kinds by default and folds no repeats, so that a program misses no event.
  */
 public final class EventApi {
     private static final int MAX_EVENTS = 10_000;
@@ -21,7 +25,12 @@ public final class EventApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/audit", ctx -> {
             ReportsFacade reports = Viewer.of(ctx).facade().reports();
-            EventPage page = reports.events(EventRequests.query(ctx, MAX_EVENTS, MAX_EVENTS));
+            EventQuery query = EventRequests.query(ctx, EventKind.ALL, MAX_EVENTS, MAX_EVENTS);
+            if (query.period().isReversed()) {
+                throw new BadRequestResponse("to: " + query.period().to().orElseThrow()
+                        + " (expected: a time that is not earlier than from)");
+            }
+            EventPage page = reports.events(query);
             JsonObject envelope = new JsonObject()
                     .put("since", page.since())
                     .put("has_older", page.hasOlder())
@@ -53,7 +62,7 @@ public final class EventApi {
                 .put("cause", event.cause())
                 .put("message", event.message())
                 .put("remedy", event.remedy())
-                .put("node", event.node().isEmpty() ? null : event.node().getAsInt())
+                .put("nodes", event.nodes())
                 .put("origin", Parameters.enumValue(event.origin()));
     }
 }

@@ -1,5 +1,8 @@
 package io.rollcall.server.admin.events;
 
+import io.rollcall.server.admin.view.EventPeriod;
+import com.google.common.collect.ImmutableBiMap;
+import java.util.Set;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -16,22 +19,38 @@ import java.util.OptionalInt;
 /** Parses the path and query parameters of requests for events. */
 public final class EventRequests {
 
+    /** The values of the parameter {@code kind}, in the order in which the Events page offers them. */
+    static final ImmutableBiMap<String, Set<EventKind>> KINDS = kinds();
+
     private EventRequests() {}
 
+    private static ImmutableBiMap<String, Set<EventKind>> kinds() {
+        ImmutableBiMap.Builder<String, Set<EventKind>> kinds = ImmutableBiMap.builder();
+        kinds.put("activity", EventKind.ACTIVITY).put("all", EventKind.ALL);
+        for (EventKind kind : EventKind.values()) {
+            kinds.put(Parameters.enumValue(kind), Set.of(kind));
+        }
+        return kinds.buildOrThrow();
+    }
+
     /**
-     * Parses the event filter. {@code defaultSize} is the page size to use if the request has no {@code size}
-     * parameter.
+     * Parses the event filter.
+     *
+     * @param defaultKinds applies if the request has neither a {@code kind} nor a {@code reason}
+     * @param defaultSize applies if the request has no {@code size}
      */
-    public static EventQuery query(Context ctx, int defaultSize, int maxSize) {
+    public static EventQuery query(Context ctx, Set<EventKind> defaultKinds, int defaultSize, int maxSize) {
         Parameters parameters = new Parameters(ctx);
         int node = parameters.number("node", -1, 0, Integer.MAX_VALUE);
+        String reason = parameters.text("reason");
         return new EventQuery(
                 Optional.empty(),
                 Optional.of(parameters.text("namespace")).filter(name -> !name.isEmpty()),
-                parameters.enumValue("kind", EventKind.class),
+                parameters.choice("kind", KINDS).orElse(reason.isEmpty() ? defaultKinds : EventKind.ALL),
                 node < 0 ? OptionalInt.empty() : OptionalInt.of(node),
-                parameters.text("reason"),
+                reason,
                 parameters.text("text"),
+                new EventPeriod(parameters.instant("from"), parameters.instant("to")),
                 before(parameters.text("before")),
                 parameters.number("size", defaultSize, 1, maxSize));
     }

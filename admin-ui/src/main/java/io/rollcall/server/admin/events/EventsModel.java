@@ -1,5 +1,11 @@
 package io.rollcall.server.admin.events;
 
+import io.rollcall.server.admin.view.FoldedEvents;
+import io.rollcall.server.admin.view.EventPeriod;
+import io.rollcall.server.admin.page.Formats;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.view.EventId;
@@ -15,7 +21,7 @@ import java.util.Optional;
  * @param auditHead the head of the audit log's latest checkpoint, or empty if the user may not see it
  * @param isTab whether the list is the Events tab of the query's namespace
  */
-public record EventsModel(EventQuery query, EventPage page, Optional<String> auditHead, boolean isTab) {
+public record EventsModel(EventQuery query, FoldedEvents page, Optional<String> auditHead, boolean isTab) {
 
     /**
      * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new
@@ -27,28 +33,58 @@ public record EventsModel(EventQuery query, EventPage page, Optional<String> aud
 
     /** Returns whether any listed event needs the explanation of how events differ between gateways. */
     public boolean hasClusterEvents() {
-        return page.events().stream().anyMatch(event -> event.origin() != EventOrigin.AUDIT_LOG);
+        return page.rows().stream().anyMatch(row -> row.newest().origin() != EventOrigin.AUDIT_LOG);
+    }
+
+    /** Returns the values of the parameter {@code kind}. */
+    public static Set<String> kinds() {
+        return EventRequests.KINDS.keySet();
+    }
+
+    /** Returns the selected value of the parameter {@code kind}. */
+    public String kind() {
+        return Objects.requireNonNull(EventRequests.KINDS.inverse().get(query.kinds()));
+    }
+
+    public static String label(String kind) {
+        return switch (kind) {
+            case "activity" -> "Changes and actions";
+            case "all" -> "All kinds";
+            default -> Formats.capitalized(kind);
+        };
+    }
+
+    /** Returns the time at which the list ends, unless it covers the start of the selected period. */
+    public Optional<Instant> cutOff() {
+        return page.since().filter(since -> query.period().from().stream().allMatch(since::isAfter));
     }
 
     /** Returns the URL query string that selects the current page of events. */
     public String queryString() {
-        return queryString(query.before());
+        return queryString(kind(), query.period(), query.before());
     }
 
     public String newestQueryString() {
-        return queryString(Optional.empty());
+        return queryString(kind(), query.period(), Optional.empty());
     }
 
     /** Returns the query string of the next page, which has older events. */
     public String olderQueryString() {
-        return queryString(
-                Optional.of(page.events().get(page.events().size() - 1).id()));
+        return queryString(kind(), query.period(), page.next());
     }
 
-    private String queryString(Optional<EventId> before) {
+    public String allKindsQueryString() {
+        return queryString("all", query.period(), Optional.empty());
+    }
+
+    public String anyTimeQueryString() {
+        return queryString(kind(), EventPeriod.ALWAYS, Optional.empty());
+    }
+
+    private String queryString(String kind, EventPeriod period, Optional<EventId> before) {
         return new QueryString()
                 .with("namespace", query.namespace().orElse(""))
-                .with("kind", query.kind().map(Parameters::enumValue).orElse(""))
+                .with("kind", kind)
                 .with(
                         "node",
                         query.node().isEmpty()
@@ -56,6 +92,8 @@ public record EventsModel(EventQuery query, EventPage page, Optional<String> aud
                                 : Integer.toString(query.node().getAsInt()))
                 .with("reason", query.reason())
                 .with("text", query.text())
+                .with("from", period.from().map(Instant::toString).orElse(""))
+                .with("to", period.to().map(Instant::toString).orElse(""))
                 .with("before", before.map(EventId::toString).orElse(""))
                 .toString();
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.events;
 
+import io.rollcall.server.admin.view.EventKind;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.NamespaceTabs;
@@ -23,11 +24,11 @@ public record EventsPage(Pages pages, Clock clock) {
 
     public void register(RoutesConfig routes) {
         routes.get("/events", ctx -> {
-            EventQuery query = EventRequests.query(ctx, PAGE_SIZE, MAX_PAGE_SIZE);
+            EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
             pages.renderLive(ctx, () -> listView(Viewer.of(ctx).facade(), query));
         });
         routes.get("/namespaces/{name}/events", ctx -> {
-            EventQuery query = EventRequests.query(ctx, PAGE_SIZE, MAX_PAGE_SIZE);
+            EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
             pages.renderLive(ctx, () -> tabView(Viewer.of(ctx), ctx.pathParam("name"), query));
         });
         routes.get(
@@ -38,7 +39,7 @@ public record EventsPage(Pages pages, Clock clock) {
     private View listView(AdminFacade facade, EventQuery query) {
         var namespaces = facade.namespaces();
         EventsModel model = new EventsModel(
-                query, facade.reports().events(query), facade.reports().auditHead(), false);
+                query, facade.reports().foldedEvents(query), facade.reports().auditHead(), false);
         ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
         return View.ofAll(namespaces, "Events", "events", api, new Part("page", "events.jte", model));
     }
@@ -46,7 +47,7 @@ public record EventsPage(Pages pages, Clock clock) {
     private static View tabView(Viewer viewer, String name, EventQuery filter) {
         NamespaceSummary summary = viewer.summary(name);
         EventQuery query = filter.inNamespace(name);
-        EventsModel model = new EventsModel(query, viewer.facade().reports().events(query), Optional.empty(), true);
+        EventsModel model = new EventsModel(query, viewer.facade().reports().foldedEvents(query), Optional.empty(), true);
         ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
         return NamespaceTabs.view(viewer, summary, "Events", api, new Part("page", "events.jte", model));
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.namespaces;
 
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.page.ApiEquivalent;
@@ -33,7 +34,7 @@ public record NamespaceModel(
         NamespaceDetail detail,
         NodeSelection nodes,
         List<QuotaReport> quotas,
-        EventPage changes,
+        FoldedEvents changes,
         FleetMap map,
         Optional<HourCharts> hour,
         boolean isManaged,

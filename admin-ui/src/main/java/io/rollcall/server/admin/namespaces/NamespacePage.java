@@ -46,7 +46,7 @@ public record NamespacePage(Pages pages, Clock clock) {
                 NodeSelection.of(facade.rows(detail), query),
                 facade.reports().quotas(name),
                 facade.reports()
-                        .events(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKind(EventKind.CHANGE)),
+                        .foldedEvents(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKinds(EventKind.ACTIVITY)),
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), overview),
                 overview.history(name)

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.nodes;
 
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.net.HostPort;
 import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.access.expiry.LikelyCause;
@@ -51,7 +52,7 @@ public record NodeModel(
         Optional<NodeRow> row,
         Optional<Problem> problem,
         boolean isClustered,
-        List<GatewayEvent> events,
+        FoldedEvents events,
         List<CertificateBlock> blocks,
         RoleBindings access,
         GatewayView gateway,

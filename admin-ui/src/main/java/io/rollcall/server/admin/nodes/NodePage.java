@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.nodes;
 
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -51,12 +53,16 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
         AdminFacade facade = viewer.facade();
         EventQuery nodeEvents =
                 EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(id);
-        List<GatewayEvent> events = facade.reports().events(nodeEvents).events();
+        FoldedEvents events = facade.reports().foldedEvents(nodeEvents.ofKinds(EventKind.ACTIVITY));
         Optional<NodeReport> report = facade.reports().node(namespace, id);
         Optional<ManagedNamespace> managed = facade.enrollment().namespace(namespace);
         Optional<NodeRow> row = facade.row(namespace, IdentityName.node(id));
-        if (row.isEmpty() && events.isEmpty()) {
-            throw noSuchNode();
+        if (row.isEmpty() && events.rows().isEmpty()) {
+            // The only events of a node that has never been admitted are its refusals.
+            events = facade.reports().foldedEvents(nodeEvents);
+            if (events.rows().isEmpty()) {
+                throw noSuchNode();
+            }
         }
         Diagnosis diagnosis = facade.reports().diagnosis(namespace, id);
         NodeModel model = new NodeModel(

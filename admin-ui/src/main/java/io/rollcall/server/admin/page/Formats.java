@@ -1,8 +1,9 @@
 package io.rollcall.server.admin.page;
 
+import java.time.LocalDateTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -10,16 +11,22 @@ import java.util.regex.Pattern;
 /** Formats values for pages. */
 public final class Formats {
 
+    /**
+     * The time zone of all clock times that pages show or accept. It is that of the logs and the API, and does not
+     * depend on the user, because users share renderings. A page must name it wherever it shows a clock time.
+     */
+    public static final ZoneId ZONE = ZoneId.of("UTC");
+
     private static final Pattern ORDINARY_WORD = Pattern.compile("(?!etcd )[a-z]+,? ");
     private static final int KIB = 1_024;
     private static final char THIN_SPACE = '\u202f';
     private static final DateTimeFormatter TIMESTAMP =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZONE);
     private static final DateTimeFormatter DAY_AND_TIME =
-            DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT).withZone(ZONE);
 
     private static final DateTimeFormatter TIME_OF_DAY =
-            DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZONE);
 
     private Formats() {}
 
@@ -116,6 +123,12 @@ public final class Formats {
 
     /** Formats an instant, such as "2026-11-23 14:02:11 UTC". */
     public static String timestamp(Instant instant) {
-        return TIMESTAMP.format(instant) + " UTC";
+        return TIMESTAMP.format(instant) + " " + ZONE;
+    }
+
+    /** Formats an instant as the value of a {@code datetime-local} field, such as "2026-11-23T14:02". */
+    public static String fieldValue(Instant instant) {
+        // Like a browser, toString omits zero seconds. Any other spelling would look like the user's input to filter.js.
+        return LocalDateTime.ofInstant(instant, ZONE).toString();
     }
 }

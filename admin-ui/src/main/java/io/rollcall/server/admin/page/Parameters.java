@@ -1,5 +1,13 @@
 package io.rollcall.server.admin.page;
 
+import java.time.format.ResolverStyle;
+import java.time.format.DateTimeParseException;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import com.google.common.collect.Maps;
+import java.util.Map;
+import java.time.Instant;
 import com.google.common.primitives.Ints;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
@@ -14,6 +22,14 @@ import java.util.stream.Collectors;
 /** Parses a request's query parameters. An invalid value causes a 400 response that names the parameter. */
 public record Parameters(Context request) {
     private static final int MAX_LENGTH = 200;
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+            .appendValue(ChronoField.YEAR, 4)
+            .appendPattern("-MM-dd'T'")
+            .append(DateTimeFormatter.ISO_LOCAL_TIME)
+            .appendPattern("[XXX]")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT)
+            .withZone(Formats.ZONE);
 
     /** Returns the parameter without surrounding whitespace, or an empty string if it is absent. */
     public String text(String name) {
@@ -29,18 +45,7 @@ public record Parameters(Context request) {
      * absent.
      */
     public <E extends Enum<E>> Optional<E> enumValue(String name, Class<E> type) {
-        String value = text(name);
-        if (value.isEmpty()) {
-            return Optional.empty();
-        }
-        E[] constants = type.getEnumConstants();
-        return Optional.of(Arrays.stream(constants)
-                .filter(constant -> enumValue(constant).equals(value))
-                .findFirst()
-                .orElseThrow(() -> invalid(
-                        name,
-                        value,
-                        Arrays.stream(constants).map(Parameters::enumValue).collect(Collectors.joining(", ")))));
+        return choice(name, Maps.uniqueIndex(Arrays.asList(type.getEnumConstants()), Parameters::enumValue));
     }
 
     /** Returns the enum constant's name in lower case, which is how URLs represent the constant. */
@@ -80,6 +85,28 @@ public record Parameters(Context request) {
             throw invalid(name, value, min + ".." + max);
         }
         return number;
+    }
+
+    /** Parses a time as in RFC 3339. A form's field omits the offset, which is then that of {@link Formats#ZONE}. */
+    public Optional<Instant> instant(String name) {
+        String value = text(name);
+        if (value.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(TIME.parse(value, Instant::from));
+        } catch (DateTimeParseException e) {
+            throw invalid(name, value, "a time such as 2026-11-23T14:02:00Z, with %2B in place of a plus sign");
+        }
+    }
+
+    /** Returns the choice that the parameter names, or empty if the parameter is absent. */
+    public <T> Optional<T> choice(String name, Map<String, T> choices) {
+        String value = text(name);
+        if (!value.isEmpty() && !choices.containsKey(value)) {
+            throw invalid(name, value, String.join(", ", choices.keySet()));
+        }
+        return Optional.ofNullable(choices.get(value));
     }
 
     private static BadRequestResponse invalid(String name, String value, String expected) {

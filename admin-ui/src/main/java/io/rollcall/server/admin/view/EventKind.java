@@ -1,17 +1,28 @@
 package io.rollcall.server.admin.view;
 
+import java.util.Set;
+
 /** The kinds of events. */
 public enum EventKind {
     /** A change to a namespace's nodes, leader or bootstrap state. */
     CHANGE,
+    /** An action that a user was permitted to perform in the console or through the API, or its failure. */
+    ACTION,
+    /** A machine enrolled, or the gateway removed its identity. */
+    ENROLLMENT,
+    /** A successful or failed reload of configuration, certificate or key files. */
+    CONFIGURATION,
+    /** The gateway's startup or shutdown, or an event about the audit log itself. */
+    GATEWAY,
     /** The gateway accepted a client's connection or token. */
     ACCESS,
     /** The gateway refused a client's connection, token or call. */
     REFUSAL,
-    /** A successful or failed reload of configuration, certificate or key files. */
-    CONFIGURATION,
-    /** Sign-ins and actions in the console. */
-    CONSOLE,
-    /** The gateway's startup or shutdown, or an event about the audit log itself. */
-    GATEWAY
+    /** Sign-ins, sign-outs and refused requests in the console. */
+    CONSOLE;
+
+    public static final Set<EventKind> ALL = Set.of(values());
+
+    /** The changes and actions, which pages list by default. The other kinds only admit or refuse a caller. */
+    public static final Set<EventKind> ACTIVITY = Set.of(CHANGE, ACTION, ENROLLMENT, CONFIGURATION, GATEWAY);
 }

@@ -14,20 +14,22 @@ import java.util.stream.Stream;
  *     that have no namespace, such as refusals of unauthenticated clients.
  * @param namespace the namespace to match, {@code NamespaceName#GATEWAY} for events without a namespace, or empty to
  *     match all
- * @param kind the kind to match, or empty to match all
- * @param node the node id to match, or empty to match all
+ * @param kinds the kinds to match
+ * @param node a node that the event must concern, or empty to match all
  * @param reason the refusal reason to match, or empty to match all
  * @param text text that must occur, ignoring case, in one of the event's displayed fields, or empty to match all
+ * @param period the time in which the event must have occurred
  * @param before if present, only events that are older than this ID match
  * @param limit the maximum number of events to return
  */
 public record EventQuery(
         Optional<Set<String>> visible,
         Optional<String> namespace,
-        Optional<EventKind> kind,
+        Set<EventKind> kinds,
         OptionalInt node,
         String reason,
         String text,
+        EventPeriod period,
         Optional<EventId> before,
         int limit) {
 
@@ -36,10 +38,11 @@ public record EventQuery(
         return new EventQuery(
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                EventKind.ALL,
                 OptionalInt.empty(),
                 "",
                 "",
+                EventPeriod.ALWAYS,
                 Optional.empty(),
                 limit);
     }
@@ -49,23 +52,36 @@ public record EventQuery(
      * user may view.
      */
     public EventQuery within(Set<String> namespaces) {
-        return new EventQuery(Optional.of(Set.copyOf(namespaces)), namespace, kind, node, reason, text, before, limit);
+        return new EventQuery(Optional.of(Set.copyOf(namespaces)), namespace, kinds, node, reason, text, period, before, limit);
     }
 
     public EventQuery inNamespace(String name) {
-        return new EventQuery(visible, Optional.of(name), kind, node, reason, text, before, limit);
+        return new EventQuery(visible, Optional.of(name), kinds, node, reason, text, period, before, limit);
     }
 
     public EventQuery ofKind(EventKind eventKind) {
-        return new EventQuery(visible, namespace, Optional.of(eventKind), node, reason, text, before, limit);
+        return ofKinds(Set.of(eventKind));
+    }
+
+    public EventQuery ofKinds(Set<EventKind> eventKinds) {
+        return new EventQuery(visible, namespace, eventKinds, node, reason, text, period, before, limit);
     }
 
     public EventQuery aboutNode(int nodeId) {
-        return new EventQuery(visible, namespace, kind, OptionalInt.of(nodeId), reason, text, before, limit);
+        return new EventQuery(visible, namespace, kinds, OptionalInt.of(nodeId), reason, text, period, before, limit);
     }
 
     public EventQuery olderThan(EventId id) {
-        return new EventQuery(visible, namespace, kind, node, reason, text, Optional.of(id), limit);
+        return new EventQuery(visible, namespace, kinds, node, reason, text, period, Optional.of(id), limit);
+    }
+
+    EventQuery limitedTo(int maxEvents) {
+        return new EventQuery(visible, namespace, kinds, node, reason, text, period, before, maxEvents);
+    }
+
+    /** Returns the position from which a search goes back in time. All matching events have lower IDs. */
+    public EventId end() {
+        return before.filter(id -> id.compareTo(period.end()) < 0).orElse(period.end());
     }
 
     /** Returns whether the user may see the event, regardless of the other filters. */
@@ -76,10 +92,11 @@ public record EventQuery(
     /** The text is sought only in the fields that the user may see, because a match would reveal a hidden field. */
     public boolean matches(GatewayEvent event) {
         return isVisible(event)
-                && (before.isEmpty() || event.id().compareTo(before.get()) < 0)
+                && event.id().compareTo(end()) < 0
+                && event.id().number() >= period.firstNumber()
                 && (namespace.isEmpty() || namespace.get().equals(event.id().namespace()))
-                && (kind.isEmpty() || kind.get() == event.kind())
-                && (node.isEmpty() || node.equals(event.node()))
+                && kinds.contains(event.kind())
+                && (node.isEmpty() || event.nodes().contains(node.getAsInt()))
                 && (reason.isEmpty() || reason.equals(event.reason()))
                 && (text.isEmpty() || hasText(visible.isEmpty() ? event : event.redacted()));
     }

@@ -2,7 +2,6 @@ package io.rollcall.server.admin.view;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -24,7 +23,7 @@ import java.util.OptionalLong;
  *     CERTIFICATE_BLOCKED} for {@code CREDENTIAL_REVOKED}; otherwise equal to {@code reason}
  * @param message human-readable details
  * @param remedy how to fix the cause of a refusal, or empty if there is no advice
- * @param node the id of the node that the event concerns, if any
+ * @param nodes the IDs of all nodes that the event concerns, in ascending order
  */
 public record GatewayEvent(
         EventId id,
@@ -42,7 +41,7 @@ public record GatewayEvent(
         String cause,
         String message,
         String remedy,
-        OptionalInt node,
+        List<Integer> nodes,
         EventOrigin origin) {
 
     /**
@@ -50,7 +49,7 @@ public record GatewayEvent(
      * the events of all tenants, and the IP address of a console user.
      */
     public GatewayEvent redacted() {
-        boolean isFromConsole = kind == EventKind.CONSOLE || caller.startsWith("console/");
+        boolean isFromConsole = kind == EventKind.CONSOLE || kind == EventKind.ACTION || caller.startsWith("console/");
         return new GatewayEvent(
                 id,
                 OptionalLong.empty(),
@@ -67,7 +66,7 @@ public record GatewayEvent(
                 cause,
                 message,
                 remedy,
-                node,
+                nodes,
                 origin);
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.CertificateValidity;
@@ -93,6 +94,11 @@ public final class ReportsFacade {
         EventPage page = backend.events().find(query.within(access.namespaces().keySet()));
         return new EventPage(
                 page.events().stream().map(GatewayEvent::redacted).toList(), page.hasOlder(), page.since());
+    }
+
+    /** Like {@link #events}, but folds repeats. The query's limit is the maximum number of rows. */
+    public FoldedEvents foldedEvents(EventQuery query) {
+        return FoldedEvents.of(query, this::events);
     }
 
     /**

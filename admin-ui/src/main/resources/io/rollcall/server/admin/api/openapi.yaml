@@ -582,10 +582,24 @@ paths:
         - {name: namespace, in: query, schema: {type: string}}
         - name: kind
           in: query
-          schema: {type: string, enum: [change, access, refusal, configuration, console, gateway]}
-        - {name: node, in: query, schema: {type: integer}}
+          schema:
+            type: string
+            enum: [activity, all, change, action, enrollment, configuration, gateway, access, refusal, console]
+            default: all
+          description: >-
+            One kind, or all. The value activity selects the kinds that the console lists by default, which are change,
+            action, enrollment, configuration and gateway.
+        - {name: node, in: query, schema: {type: integer}, description: A node that the event concerns.}
         - {name: reason, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
+        - name: from
+          in: query
+          schema: {type: string, format: date-time}
+          description: The first second of the period.
+        - name: to
+          in: query
+          schema: {type: string, format: date-time}
+          description: The last second of the period, all of which is included. It must not be earlier than from.
         - name: before
           in: query
           schema: {type: string}
@@ -1649,12 +1663,12 @@ components:
     Event:
       type: object
       required: [id, line, time, kind, namespace, descriptions, caller, from, serial, method, reason, cause, message,
-        remedy, node, origin]
+        remedy, nodes, origin]
       properties:
         id: {type: string}
         line: {type: [integer, "null"], format: int64, description: Null unless the token has a role in all namespaces.}
         time: {type: string, format: date-time}
-        kind: {type: string, enum: [change, access, refusal, configuration, console, gateway]}
+        kind: {type: string, enum: [change, action, enrollment, configuration, gateway, access, refusal, console]}
         namespace: {type: string}
         descriptions: {type: array, items: {type: string}}
         caller: {type: string}
@@ -1665,7 +1679,7 @@ components:
         cause: {type: string}
         message: {type: string}
         remedy: {type: string}
-        node: {type: [integer, "null"]}
+        nodes: {type: array, items: {type: integer}, description: All nodes that the event concerns.}
         origin: {type: string, enum: [audit_log, local, replicated]}
     AccountList:
       type: object

@@ -376,7 +376,7 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(browser.get("/events/gateway-500").statusCode()).isEqualTo(404);
         JsonNode json = json("/api/v1/audit?text=lease&size=1").get("events");
         assertThat(json).hasSize(1);
-        assertThat(json.get(0).get("node").asInt()).isEqualTo(17);
+        assertThat(json.get(0).get("nodes")).map(JsonNode::asInt).containsExactly(17);
         assertThat(browser.get("/events?size=2").body()).contains("before=");
 
         assertThat(browser.get("/events").body())
@@ -385,6 +385,52 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(fixture.signedIn("anna", "operator", "alpha").get("/events").body())
                 .as("the line count would reveal the activity of other tenants")
                 .doesNotContain(fixture.gateway.audit.head(), "verified");
+    }
+
+    @Test
+    void eventLists_showChangesAndActions_andFoldRepeats_butTheApiListsEveryEvent() throws IOException {
+        fixture.connect("alpha", 11);
+        fixture.callWithExpiredToken("alpha", 11);
+        for (int i = 0; i < 3; i++) {
+            fixture.join("alpha", TestNode.failed(11));
+        }
+        fixture.submit("/certificates/block", Map.of("member", "alpha/node/11", "serial", "1f", "reason", "stolen"));
+        for (String path :
+                List.of("/events", "/namespaces/alpha/events", "/namespaces/alpha", "/namespaces/alpha/nodes/11")) {
+            assertThat(browser.get(path).body())
+                    .as(path)
+                    .containsOnlyOnce("Node 11 failed (lease expired)")
+                    .contains("3 times since", "console/admin: block-certificate")
+                    .doesNotContain("from node 11 was accepted", "request from node 11 was refused", "admin signed in");
+        }
+        for (String path : List.of("/events?kind=all", "/api/v1/audit")) {
+            assertThat(browser.get(path).body())
+                    .contains("from node 11 was accepted", "request from node 11 was refused", "admin signed in");
+        }
+        assertThat(browser.get("/events?reason=TOKEN_EXPIRED").body()).contains("request from node 11 was refused");
+        assertThat(json("/api/v1/audit?kind=activity&text=lease").get("events")).hasSize(3);
+    }
+
+    @Test
+    void aPeriod_selectsEvents_andIsKeptInTheFormAndInTheLinks() throws IOException {
+        fixture.register("alpha", 7, nodes(3));
+        String period = "from=2001-01-02T04:19:00Z&to=2999-01-02T05:23:10.5%2B01:00";
+        assertThat(browser.get("/events?namespace=alpha&size=1&" + period).body())
+                .contains(
+                        "Time (UTC)",
+                        "value=\"2001-01-02T04:19\"",
+                        "value=\"2999-01-02T04:23:10\"",
+                        "from=2001-01-02T04%3A19%3A00Z&amp;to=2999-01-02T04%3A23%3A10Z&amp;before=");
+        for (String outside : List.of("to=2001-01-02T04:19", "to=0001-01-01T00:00", "from=9999-12-31T23:59:59Z")) {
+            assertThat(browser.get("/events?" + outside).body()).contains("No events match");
+            assertThat(json("/api/v1/audit?" + outside).get("events")).isEmpty();
+        }
+        for (String invalid : List.of("yesterday", "2001-01-02", "2001-02-30T00:00Z", "%2B999999999-01-01T00:00Z")) {
+            assertThat(browser.get("/events?from=" + invalid).statusCode()).isEqualTo(400);
+        }
+        String reversed = "?from=2001-01-02T00:00:01Z&to=2001-01-02T00:00:00Z";
+        assertThat(browser.get("/events" + reversed).body()).contains("The period ends before it starts");
+        assertThat(browser.get("/api/v1/audit" + reversed).statusCode()).isEqualTo(400);
     }
 
     @Test

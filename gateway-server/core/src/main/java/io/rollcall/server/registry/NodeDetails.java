@@ -146,6 +146,11 @@ public record NodeDetails(
                 .orElse("");
     }
 
+    /** Returns the node's own, bounded explanation of why it is not ready, or an empty string (H2). */
+    public String explanation() {
+        return SupervisorStatus.of(metadata).message();
+    }
+
     /** Returns the node's pending request for the CA of a supervised cluster (S5). */
     Optional<String> caRequest() {
         return Optional.ofNullable(metadata.get(SupervisorStatus.CA_REQUEST_KEY));

@@ -85,6 +85,10 @@ public record RegisterNode(
         if (existing.filter(this::isSameSession).isPresent()) {
             parameters.put("repeated", true);
         }
+        String explanation = details.explanation();
+        if (!explanation.isEmpty()) {
+            parameters.put("explanation", explanation);
+        }
         // A request stays in the metadata until it is answered. The node chooses its text, so only a hash is logged.
         Optional<String> request = details.caRequest();
         if (request.isPresent()

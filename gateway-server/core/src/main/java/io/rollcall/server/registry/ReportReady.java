@@ -5,6 +5,7 @@ import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -30,6 +31,17 @@ public record ReportReady(
     @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber), "epoch", epoch);
+    }
+
+    /** A node publishes its explanation in its metadata, either before or after it reports that it is unready. */
+    @Override
+    public Map<String, Object> parametersIn(NamespaceState before) {
+        Map<String, Object> parameters = new HashMap<>(parameters());
+        before.live(id, incarnationNumber)
+                .map(node -> node.details().explanation())
+                .filter(explanation -> isUnready && !explanation.isEmpty())
+                .ifPresent(explanation -> parameters.put("explanation", explanation));
+        return parameters;
     }
 
     @Override

@@ -148,6 +148,8 @@ class ClusterHealthIT {
 
         NodeCalls.join(two, 2, request -> request.setIncarnation(7).putMetadata("rollcall.check", HOSTILE));
         assertCauseIsQuoted(admin, "rejoining");
+        assertThat(admin.page("/events")).contains("Node 2 registered as joining and reported");
+        assertQuoted(admin, "/events");
         NodeCalls.join(two, 2, request -> request.setIncarnation(7).putMetadata("rollcall.waiting-for", HOSTILE));
         assertCauseIsQuoted(admin, "cannot_start");
     }

@@ -34,7 +34,7 @@ class ClusterEventsIT {
             assertThat(console.page("/events"))
                     .containsOnlyOnce("Node 1 registered")
                     .doesNotContain("Node 1 registered" + LOCAL);
-            await().until(() -> console.page("/events").contains("signed in" + LOCAL));
+            await().until(() -> console.page("/events?kind=all").contains("signed in" + LOCAL));
             assertThat(changes(first, console))
                     .containsOnlyOnce("Node 1 registered")
                     .doesNotContain("not recorded here");

@@ -325,7 +325,7 @@ class ConsoleBrowserIT {
         open(page, "/namespaces/alpha");
         assertThat(row(page, 1)).isVisible();
         gateway.close();
-        assertThat(page.locator("#live-state")).hasText(Pattern.compile("Disconnected since \\d\\d:\\d\\d:\\d\\d"));
+        assertThat(page.locator("#live-state")).hasText(Pattern.compile("Disconnected since \\d\\d:\\d\\d:\\d\\d UTC"));
         assertThat(row(page, 1)).isVisible();
 
         gateway = start(gateway.port(), URI.create(gateway.consoleUrl()).getPort());

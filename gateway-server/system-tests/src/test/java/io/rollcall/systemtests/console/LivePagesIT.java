@@ -77,7 +77,7 @@ class LivePagesIT extends ChromiumIT {
         Page page = signedIn(ColorScheme.LIGHT, 1440);
         List<Route> held = new ArrayList<>();
         page.route("**/api/v1/namespaces/alpha/events", held::add);
-        page.navigate(url("/namespaces/alpha/events"));
+        page.navigate(url("/namespaces/alpha/events?kind=all"));
         page.waitForCondition(() -> !held.isEmpty());
 
         fixture.callWithExpiredToken("alpha", 1);
@@ -113,7 +113,7 @@ class LivePagesIT extends ChromiumIT {
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
         fixture.close();
-        assertThat(page.locator("#live-state")).hasText(Pattern.compile("Disconnected since \\d\\d:\\d\\d:\\d\\d"));
+        assertThat(page.locator("#live-state")).hasText(Pattern.compile("Disconnected since \\d\\d:\\d\\d:\\d\\d UTC"));
         assertThat(page.locator("tr[data-node-id='1']")).isVisible();
         ConsoleBrowser.screenshot(page, "disconnected");
     }

@@ -156,6 +156,25 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
+    void aPeriodOfEvents_canBeEdited_andUnfoldedRepeatsSurviveLiveUpdates() throws IOException {
+        fixture.join("alpha", TestNode.failed(2));
+        fixture.join("alpha", TestNode.failed(2));
+        String path = "/events?namespace=alpha&from=2001-01-02T04:19:00Z";
+        Page page = open(ColorScheme.LIGHT, 1440, path);
+        Locator repeats = page.locator("tr:has-text('Node 2 failed') .repeats");
+        repeats.locator("summary").click();
+        fixture.join("alpha", TestNode.failed(2));
+        assertThat(repeats.locator("a").nth(2)).isVisible();
+        assertThat(page).hasURL(url(path));
+
+        page.getByLabel("To (UTC)").fill("2001-01-02T04:23");
+        assertThat(page.locator("main")).containsText("No events match this filter");
+        page.getByText("Clear times").click();
+        assertThat(repeats).containsText("3 times since");
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+
+    @Test
     void scriptsInNodeData_areNeverExecuted() throws IOException {
         String hostile = "\"><img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
         fixture.register("vision-train", 1, List.of(TestNode.node(17, Map.of(hostile, hostile))));

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  *
  * <p>The cost of a query does not depend on the size of the log, or on the records of namespaces that the user may not
- * see (I1). An index finds the newest records by namespace and category. The other filters are applied to a limited
+ * see (I1). An index finds the newest records by namespace, category and time. The other filters are applied to a limited
  * number of records in each category, so a flood of refusals cannot hide changes.
  *
  * @param deletedUntil returns the time until which a name belonged to a deleted namespace
@@ -84,8 +84,8 @@ public record AuditEvents(
     private EventPage search(EventQuery query) throws IOException {
         Scopes scopes = Scopes.of(query, audit.reader(), deletedUntil);
         Set<Category> categories = EnumSet.allOf(Category.class);
-        categories.removeIf(category -> !query.kind().stream().allMatch(EventDescriber.kind(category)::equals));
-        long since = scopes.oldest();
+        categories.removeIf(category -> !query.kinds().contains(EventDescriber.kind(category)));
+        long since = Math.max(scopes.oldest(), query.period().firstNumber());
         List<GatewayEvent> found = new ArrayList<>();
         boolean hasOlder = false;
         if (query.node().isEmpty() && query.reason().isEmpty() && query.text().isEmpty()) {
@@ -113,12 +113,12 @@ public record AuditEvents(
     private OptionalLong scan(
             EventQuery query, Scopes scopes, Set<Category> categories, int maxRecords, List<GatewayEvent> found)
             throws IOException {
-        EventId position = query.before().orElse(new EventId("", Long.MAX_VALUE));
+        EventId position = query.end();
         int records = 0;
         int matches = 0;
         long bytes = 0;
         for (int size = Math.min(BATCH_SIZE - 1, query.limit()) + 1; ; size = BATCH_SIZE) {
-            List<ListedRecord> batch = scopes.before(position, categories, size);
+            List<ListedRecord> batch = scopes.between(query.period().firstNumber(), position, categories, size);
             for (ListedRecord record : batch) {
                 if (records++ == maxRecords || bytes > MAX_SCANNED_BYTES) {
                     return OptionalLong.of(position.number());
@@ -126,7 +126,7 @@ public record AuditEvents(
                 position = new EventId(record.scope(), record.number());
                 bytes += record.text().length();
                 if (mayMatch(query, record.text()) && !audit.trail().isUncommitted(record)) {
-                    GatewayEvent event = EventDescriber.of(record, replicated.isInCluster(), names);
+                    GatewayEvent event = EventDescriber.of(record, replicated.isInCluster(), names, query.node());
                     if (query.matches(event) && found.add(event) && ++matches > query.limit()) {
                         return OptionalLong.empty();
                     }
@@ -141,10 +141,7 @@ public record AuditEvents(
     /** Excludes most records that do not match, which is much cheaper than parsing and describing them. */
     private static boolean mayMatch(EventQuery query, String text) {
         return text.contains(query.reason())
-                && query.node().stream()
-                        .allMatch(node -> text.contains("\"node\":" + node + ",")
-                                || text.contains("\"nodes\":[" + node + "]")
-                                || text.contains("/" + node + "\""));
+                && query.node().stream().allMatch(node -> EventDescriber.mayConcern(text, node));
     }
 
     /** Returns the number of refusals per reason since startup, most frequent first. */

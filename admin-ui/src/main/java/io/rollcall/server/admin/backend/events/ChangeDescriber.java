@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
+import org.jspecify.annotations.Nullable;
+import java.util.OptionalInt;
 import io.rollcall.text.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,23 +31,31 @@ final class ChangeDescriber {
      * @param nodes the IDs of the nodes that are the subject, or empty if the subject is the cluster
      * @param predicate the rest of the statement in the past tense, such as "became the leader"
      */
-    private record Clause(List<String> nodes, String predicate) {
-        static Clause ofNode(Object node, String predicate) {
-            return new Clause(List.of(String.valueOf(node)), predicate);
+    private record Clause(List<Integer> nodes, String predicate) {
+        static Clause ofNode(@Nullable Object node, String predicate) {
+            return new Clause(List.of(Integer.valueOf(String.valueOf(node))), predicate);
         }
 
         static Clause ofCluster(String predicate) {
             return new Clause(List.of(), predicate);
         }
 
-        String text() {
+        String text(OptionalInt focus) {
             if (nodes.size() <= 1) {
                 return (nodes.isEmpty() ? "the cluster" : "node " + nodes.get(0)) + " " + predicate;
             }
             // The subject is plural, so change "was" to "were". All other past-tense verbs are the same in the singular
             // and plural.
-            return (nodes.size() > MAX_LISTED_NODES ? nodes.size() + " nodes" : "nodes " + enumerate(nodes)) + " "
-                    + predicate.replace("was ", "were ");
+            return pluralSubject(focus) + " " + predicate.replace("was ", "were ");
+        }
+
+        private String pluralSubject(OptionalInt focus) {
+            if (nodes.size() <= MAX_LISTED_NODES) {
+                return "nodes " + enumerate(nodes.stream().map(String::valueOf).toList());
+            }
+            return focus.isPresent() && nodes.contains(focus.getAsInt())
+                    ? "node " + focus.getAsInt() + " and " + (nodes.size() - 1) + " other nodes"
+                    : nodes.size() + " nodes";
         }
     }
 
@@ -62,34 +72,54 @@ final class ChangeDescriber {
     }
 
     /** Adds a node's request for the cluster's CA, which the changes do not show. */
-    ChangeDescriber withCaRequestOf(String node) {
+    ChangeDescriber withCaRequestOf(@Nullable Object node) {
+        return with(Clause.ofNode(node, "requested the cluster's CA"));
+    }
+
+    /** Adds a node's own explanation of why it is not ready, such as the output of a failed check (H2). */
+    ChangeDescriber withExplanationOf(@Nullable Object node, String explanation) {
+        return with(Clause.ofNode(node, "reported " + Printable.quotation(explanation)));
+    }
+
+    private ChangeDescriber with(Clause clause) {
         List<Clause> all = new ArrayList<>(clauses);
-        all.add(Clause.ofNode(node, "requested the cluster's CA"));
+        all.add(clause);
         return new ChangeDescriber(all);
+    }
+
+    /** Returns the IDs of all nodes that the sentences are about, in ascending order. */
+    List<Integer> nodes() {
+        return clauses.stream()
+                .flatMap(clause -> clause.nodes().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns one sentence for each change. */
     List<String> descriptions() {
-        return clauses.stream().map(Clause::text).toList();
+        return clauses.stream().map(clause -> clause.text(OptionalInt.empty())).toList();
     }
 
     /**
      * Returns a single sentence that summarizes all changes, such as "node 3 registered and became the leader". Nodes
      * that had the same change are listed together.
+     *
+     * @param focus a node that the sentence names even if it only counts the other nodes with the same change
      */
-    String summary() {
-        Map<String, List<String>> nodesByPredicate = new LinkedHashMap<>();
+    String summary(OptionalInt focus) {
+        Map<String, List<Integer>> nodesByPredicate = new LinkedHashMap<>();
         for (Clause clause : clauses) {
             nodesByPredicate
                     .computeIfAbsent(clause.predicate(), key -> new ArrayList<>())
                     .addAll(clause.nodes());
         }
-        Map<List<String>, List<String>> predicatesByNodes = new LinkedHashMap<>();
+        Map<List<Integer>, List<String>> predicatesByNodes = new LinkedHashMap<>();
         nodesByPredicate.forEach((predicate, nodes) -> predicatesByNodes
                 .computeIfAbsent(nodes.stream().distinct().toList(), key -> new ArrayList<>())
                 .add(predicate));
         return predicatesByNodes.entrySet().stream()
-                .map(entry -> new Clause(entry.getKey(), enumerate(entry.getValue())).text())
+                .map(entry -> new Clause(entry.getKey(), enumerate(entry.getValue())).text(focus))
                 .collect(Collectors.joining("; "));
     }
 

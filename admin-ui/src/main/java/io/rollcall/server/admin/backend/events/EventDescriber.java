@@ -29,6 +29,9 @@ import java.util.stream.Collectors;
 final class EventDescriber {
     private static final Pattern NODE = Pattern.compile("spiffe://[^/]+/ns/[^/]+/node/(\\d{1,10})");
 
+    /** The name of each field that holds the ID of a single node ends with one of these words. */
+    private static final List<String> NODE_FIELD_ENDINGS = List.of("node", "leader", "conflict_with");
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
     private static final Map<String, Kind> KINDS =
@@ -55,7 +58,8 @@ final class EventDescriber {
         }
     }
 
-    static GatewayEvent of(ListedRecord record, boolean isInCluster, MachineNames names) {
+    /** @param focus the node whose events are listed, if any */
+    static GatewayEvent of(ListedRecord record, boolean isInCluster, MachineNames names, OptionalInt focus) {
         EventDescriber describer = new EventDescriber(record, isInCluster);
         String time = describer.text("time");
         String reason = describer.text("reason");
@@ -72,7 +76,7 @@ final class EventDescriber {
                 kind(record.category()),
                 describer.namespace,
                 named.apply(describer.capitalized(
-                        changes.map(ChangeDescriber::summary).orElseGet(describer::sentence))),
+                        changes.map(all -> all.summary(focus)).orElseGet(describer::sentence))),
                 changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence())).stream()
                         .map(named)
                         .toList(),
@@ -84,7 +88,7 @@ final class EventDescriber {
                 cause,
                 describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),
                 Remedies.of(cause),
-                describer.node(),
+                changes.map(ChangeDescriber::nodes).orElseGet(describer::nodes),
                 isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG);
     }
 
@@ -102,7 +106,7 @@ final class EventDescriber {
     }
 
     static EventKind kind(Category category) {
-        return category == Category.ACCOUNT ? EventKind.CONSOLE : EventKind.valueOf(category.name());
+        return category == Category.ACCOUNT ? EventKind.ACTION : EventKind.valueOf(category.name());
     }
 
     private Optional<ChangeDescriber> changes() {
@@ -112,10 +116,13 @@ final class EventDescriber {
         Map<?, ?> request = fields.get("request") instanceof Map<?, ?> parameters ? parameters : Map.of();
         String method = request.containsKey("repeated") ? ChangeDescriber.UPDATE : text("method");
         ChangeDescriber describer = new ChangeDescriber(method, changes);
-        return Optional.of(
-                request.containsKey("ca_request")
-                        ? describer.withCaRequestOf(String.valueOf(request.get("node")))
-                        : describer);
+        if (request.containsKey("ca_request")) {
+            describer = describer.withCaRequestOf(request.get("node"));
+        }
+        if (request.get("explanation") instanceof String explanation) {
+            describer = describer.withExplanationOf(request.get("node"), explanation);
+        }
+        return Optional.of(describer);
     }
 
     /** Capitalizes a sentence unless it starts with the caller's name, because names are case-sensitive. */
@@ -209,26 +216,28 @@ final class EventDescriber {
         return text("name").isEmpty() ? identity : identity + " (" + text("name") + ")";
     }
 
-    /**
-     * Returns the ID of the node that the event is about. For a registry change, this is the affected node; the result
-     * is empty if the change affects no node or several nodes. For any other event, this is the caller; the result is
-     * empty if the caller is not a node.
-     */
-    private OptionalInt node() {
-        if (fields.get("changes") instanceof List<?> changes) {
-            List<Integer> nodes = changes.stream()
-                    .map(change -> ((Map<?, ?>) change).get("node"))
-                    .filter(Integer.class::isInstance)
-                    .map(Integer.class::cast)
-                    .distinct()
-                    .toList();
-            return nodes.size() == 1 ? OptionalInt.of(nodes.get(0)) : OptionalInt.empty();
+    /** Returns the nodes that a record without changes names, or else its caller if that is a node. */
+    private List<Integer> nodes() {
+        if (namespace.isEmpty()) {
+            return List.of();
         }
-        if (fields.get("nodes") instanceof List<?> nodes && nodes.size() == 1 && nodes.get(0) instanceof Integer only) {
-            return OptionalInt.of(only);
+        if (fields.get("nodes") instanceof List<?> nodes) {
+            return nodes.stream().map(Integer.class::cast).sorted().toList();
         }
-        Matcher node = NODE.matcher(caller());
-        Integer id = node.matches() && !namespace.isEmpty() ? Ints.tryParse(node.group(1)) : null;
-        return id == null ? OptionalInt.empty() : OptionalInt.of(id);
+        if (fields.get("node") instanceof Integer node) {
+            return List.of(node);
+        }
+        Matcher caller = NODE.matcher(caller());
+        Integer id = caller.matches() ? Ints.tryParse(caller.group(1)) : null;
+        return id == null ? List.of() : List.of(id);
+    }
+
+    /** Returns false only if the event of a record cannot concern the node. Does not parse the record. */
+    static boolean mayConcern(String record, int node) {
+        return record.contains("/" + node + "\"")
+                || record.contains("\"nodes\":[")
+                || NODE_FIELD_ENDINGS.stream()
+                        .map(name -> name + "\":" + node)
+                        .anyMatch(field -> record.contains(field + ",") || record.contains(field + "}"));
     }
 }

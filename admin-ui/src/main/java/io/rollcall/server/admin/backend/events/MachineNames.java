@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend.events;
 
+import java.util.regex.Matcher;
 import com.google.common.primitives.Ints;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
@@ -16,9 +17,12 @@ import java.util.regex.Pattern;
  * @param identities finds an identity by the name of its namespace and its own name
  */
 public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIdentity>> identities) {
-    /** Matches "node 3", "nodes 1, 2 and 3" and "node/3 of", but neither a range nor the argument of a command. */
+    /**
+     * Matches "node 3", "nodes 1, 2 and 3" and "node/3 of", but neither a range nor the argument of a command. It also
+     * matches a whole quotation, which is a node's own text and must stay as it is (H2).
+     */
     private static final Pattern NODES =
-            Pattern.compile("\\b[Nn]ode( \\d++(?!-)|s (\\d++, ){0,9}\\d++ and \\d++|/\\d++(?= of ))");
+            Pattern.compile("\"[^\"]*+\"|\\b[Nn]ode( \\d++(?!-)|s (\\d++, ){0,9}\\d++ and \\d++|/\\d++(?= of ))");
 
     private static final Pattern ID = Pattern.compile("\\d+");
 
@@ -28,8 +32,9 @@ public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIde
 
     /** Omits the machines that enrolled after {@code time}, because their ids then belonged to other machines. */
     String addTo(String text, String namespace, Instant time) {
-        return NODES.matcher(text).replaceAll(nodes -> ID.matcher(nodes.group())
-                .replaceAll(id -> id.group() + suffix(id.group(), namespace, time)));
+        return NODES.matcher(text).replaceAll(match -> match.group().startsWith("\"")
+                ? Matcher.quoteReplacement(match.group())
+                : ID.matcher(match.group()).replaceAll(id -> id.group() + suffix(id.group(), namespace, time)));
     }
 
     /** Returns the name of the machine that had a node's ID at the given time, if it still has that ID. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend.events;
 
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
@@ -61,6 +62,9 @@ final class MethodInference {
             if (!before.timing().equals(node.timing())) {
                 return "ChangeLeaseTimings";
             }
+        }
+        if (before == null && node.status() == NodeStatus.ACTIVE && node.role().isUnready()) {
+            return "ReportReady"; // No node registers as unready, so its registration precedes the retained history.
         }
         return node.statusSince().equals(node.joinedAt()) ? "RegisterNode" : "";
     }

@@ -1,5 +1,8 @@
 package io.rollcall.server.admin.backend.events;
 
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.Change;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
@@ -22,8 +25,8 @@ sealed interface ReplicatedEvent {
     record RegistryChange(EventId id, LogEntry entry, String method, boolean isTimeKnown) implements ReplicatedEvent {
         @Override
         public GatewayEvent describe(MachineNames names) {
-            Map<String, Object> fields = ChangeFields.of(entry);
-            String sentence = new ChangeDescriber(method, List.of(fields)).summary();
+            ChangeDescriber describer = describer();
+            String sentence = describer.summary(OptionalInt.empty());
             return event(
                     id,
                     EventKind.CHANGE,
@@ -31,7 +34,24 @@ sealed interface ReplicatedEvent {
                     "This is revision " + entry.revision() + " of the replicated history. The caller is recorded in the"
                             + " audit log of the gateway that owned the namespace."
                             + (isTimeKnown ? "" : " The time is an estimate."),
-                    fields.get("node") instanceof Integer node ? OptionalInt.of(node) : OptionalInt.empty());
+                    describer.nodes());
+        }
+
+        /** Quotes the node's explanation for the same requests as the owner's audit log. */
+        private ChangeDescriber describer() {
+            ChangeDescriber describer = new ChangeDescriber(method, List.of(ChangeFields.of(entry)));
+            if (!(entry.change() instanceof Change.NodeChanged changed)
+                    || changed.node().status() != NodeStatus.ACTIVE) {
+                return describer;
+            }
+            Node node = changed.node();
+            boolean isExplained = method.equals("RegisterNode")
+                    || method.equals(ChangeDescriber.UPDATE)
+                    || (method.equals("ReportReady") && node.role().isUnready());
+            String explanation = isExplained ? node.details().explanation() : "";
+            return explanation.isEmpty()
+                    ? describer
+                    : describer.withExplanationOf(node.id().value(), explanation);
         }
     }
 
@@ -39,11 +59,11 @@ sealed interface ReplicatedEvent {
     record Takeover(EventId id, String from, String to) implements ReplicatedEvent {
         @Override
         public GatewayEvent describe(MachineNames names) {
-            return event(id, EventKind.GATEWAY, to + " took over the namespace from " + from, "", OptionalInt.empty());
+            return event(id, EventKind.GATEWAY, to + " took over the namespace from " + from, "", List.of());
         }
     }
 
-    private static GatewayEvent event(EventId id, EventKind kind, String sentence, String message, OptionalInt node) {
+    private static GatewayEvent event(EventId id, EventKind kind, String sentence, String message, List<Integer> nodes) {
         return new GatewayEvent(
                 id,
                 OptionalLong.empty(),
@@ -60,7 +80,7 @@ sealed interface ReplicatedEvent {
                 "",
                 message,
                 "",
-                node,
+                nodes,
                 EventOrigin.REPLICATED);
     }
 }

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
+import java.util.Set;
+import java.util.Collections;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import io.rollcall.server.admin.view.EventId;
@@ -137,12 +139,10 @@ public final class ReplicatedEvents implements RegistryListener {
      */
     List<GatewayEvent> find(EventQuery query, MachineNames names) {
         if (!query.reason().isEmpty()
-                || query.kind()
-                        .filter(kind -> kind != EventKind.CHANGE && kind != EventKind.GATEWAY)
-                        .isPresent()) {
+                || Collections.disjoint(query.kinds(), Set.of(EventKind.CHANGE, EventKind.GATEWAY))) {
             return List.of();
         }
-        EventId before = query.before().orElse(new EventId("", Long.MAX_VALUE));
+        EventId before = query.end();
         List<Iterator<? extends ReplicatedEvent>> sequences = timelines.entrySet().stream()
                 .filter(named -> query.visible().stream().allMatch(visible -> visible.contains(named.getKey())))
                 .filter(named -> query.namespace().stream().allMatch(named.getKey()::equals))
@@ -150,6 +150,7 @@ public final class ReplicatedEvents implements RegistryListener {
                 .toList();
         return Streams.stream(Iterators.<ReplicatedEvent>mergeSorted(
                         sequences, Comparator.comparing(ReplicatedEvent::id).reversed()))
+                .takeWhile(event -> event.id().number() >= query.period().firstNumber())
                 .limit(MAX_EXAMINED)
                 .map(event -> event.describe(names))
                 .filter(query::matches)

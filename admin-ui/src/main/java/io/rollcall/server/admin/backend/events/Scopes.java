@@ -53,12 +53,13 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
         return time.toEpochMilli() * 1_000 + 999;
     }
 
-    /** Returns the newest records that precede a position. */
-    List<ListedRecord> before(EventId position, Set<Category> categories, int limit) throws IOException {
+    /** Returns the newest records that precede a position, and whose number is at least {@code first}. */
+    List<ListedRecord> between(long first, EventId position, Set<Category> categories, int limit) throws IOException {
         List<ListedRecord> found = new ArrayList<>();
         for (Map.Entry<Long, List<String>> group : byStart.entrySet()) {
+            long after = Math.max(group.getKey(), first - 1);
             found.addAll(reader.listedBefore(
-                    group.getKey(), position.number(), position.namespace(), group.getValue(), categories, limit));
+                    after, position.number(), position.namespace(), group.getValue(), categories, limit));
         }
         return found.stream().sorted(ListedRecord.NEWEST_FIRST).limit(limit).toList();
     }

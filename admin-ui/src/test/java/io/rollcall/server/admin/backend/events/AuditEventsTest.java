@@ -3,6 +3,8 @@ package io.rollcall.server.admin.backend.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.cert.PresentedCertificate;
 import io.rollcall.server.admin.AccountChange;
@@ -171,7 +173,7 @@ class AuditEventsTest extends AuditTrailFixture {
         refuseCertificate(HandshakeFailure.Reason.CERTIFICATE_UNTRUSTED);
         GatewayEvent event = find(EventQuery.newest(1)).events().get(0);
         assertThat(event.namespace()).isEmpty();
-        assertThat(event.node()).isEmpty();
+        assertThat(event.nodes()).isEmpty();
         assertThat(event.caller()).isEqualTo("spiffe://x/ns/alpha/node/7");
         assertThat(event.remedy()).contains("trust bundle");
     }
@@ -190,15 +192,80 @@ class AuditEventsTest extends AuditTrailFixture {
     }
 
     private static EventQuery search(String text) {
+        return query(text, EventPeriod.ALWAYS);
+    }
+
+    private static EventQuery query(String text, EventPeriod period) {
         return new EventQuery(
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                EventKind.ALL,
                 OptionalInt.empty(),
                 "",
                 text,
+                period,
                 Optional.empty(),
                 9);
+    }
+
+    @Test
+    void aPeriod_includesItsFirstAndLastSecond_andIsFoundBehindMoreRecordsThanASearchExamines() throws Exception {
+        Instant start = clock.instant();
+        for (int i = 0; i < 8; i++) {
+            trail.enqueue(refusal("alpha", i));
+            clock.advance(Duration.ofMillis(i % 2 == 0 ? 999 : 1));
+        }
+        for (int i = 0; i <= AuditEvents.MAX_SEARCHED; i++) {
+            trail.enqueue(refusal("alpha", 100));
+        }
+        log.flush();
+        EventPeriod period = new EventPeriod(Optional.of(start.plusMillis(1_500)), Optional.of(start.plusSeconds(2)));
+        for (String text : List.of("", "refused")) {
+            EventPage page = find(query(text, period));
+            assertThat(page.events()).map(GatewayEvent::message).containsExactly("5", "4", "3", "2");
+            assertThat(page.hasOlder()).isFalse();
+            assertThat(find(query(text, period).olderThan(page.events().get(1).id()))
+                            .events())
+                    .map(GatewayEvent::message)
+                    .containsExactly("3", "2");
+        }
+    }
+
+    @Test
+    void i1_aPeriod_revealsNoEventOfADeletedNamespace() throws Exception {
+        trail.record(refusal("alpha", 1));
+        deletedUntil.put("alpha", clock.instant());
+        EventQuery query = query("", new EventPeriod(Optional.of(Instant.EPOCH), Optional.of(clock.instant())));
+        assertThat(find(query).events()).hasSize(1);
+        assertThat(find(query.within(Set.of("alpha"))).events()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            CHANGE,             ,               CHANGE,        true
+            CONSOLE_ACTION,     ,               ACTION,        true
+            CONSOLE_ACTION,     FAILED,         ACTION,        true
+            ENROLLMENT,         ,               ENROLLMENT,    true
+            ENROLLMENT,         FAILED,         ENROLLMENT,    true
+            IDENTITY_FORGOTTEN, ,               ENROLLMENT,    true
+            CONFIGURATION,      ,               CONFIGURATION, true
+            GATEWAY_STARTED,    ,               GATEWAY,       true
+            TOKEN,              ,               ACCESS,        false
+            CONNECTION,         ,               ACCESS,        false
+            REFUSAL,            NOT_OWNER,      REFUSAL,       false
+            DISCONNECTED,       SHUTTING_DOWN,  REFUSAL,       false
+            ENROLLMENT,         KEY_EXPIRED,    REFUSAL,       false
+            SIGN_IN,            ,               CONSOLE,       false
+            SIGN_IN,            WRONG_PASSWORD, CONSOLE,       false
+            CONSOLE_ACTION,     FORBIDDEN,      CONSOLE,       false
+            """)
+    void onlyChangesAndActions_areActivity_andEachEventIsFoundByItsKind(
+            Kind type, String reason, EventKind kind, boolean isActivity) throws Exception {
+        AuditEvent event = AuditEvent.of(clock.instant(), type).in(ALPHA);
+        trail.record(reason == null ? event.accepted() : event.refused(reason));
+        assertThat(find(EventQuery.newest(9).ofKind(kind)).events()).hasSize(1);
+        assertThat(find(EventQuery.newest(9).ofKinds(EventKind.ACTIVITY)).events())
+                .hasSize(isActivity ? 1 : 0);
     }
 
     @Test

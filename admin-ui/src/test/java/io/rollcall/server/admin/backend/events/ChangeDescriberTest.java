@@ -2,6 +2,7 @@ package io.rollcall.server.admin.backend.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.OptionalInt;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -38,7 +39,7 @@ class ChangeDescriberTest {
     }
 
     private static String summary(String method, List<?> changes) {
-        return new ChangeDescriber(method, changes).summary();
+        return new ChangeDescriber(method, changes).summary(OptionalInt.empty());
     }
 
     private static Map<String, Object> node(int id, String status) {

@@ -33,6 +33,7 @@ class MachineNamesTest {
     @CsvSource(delimiter = '|', textBlock = """
             Node 12 became the leader in term 2 | Node 12 (web-12) became the leader in term 2
             nodes 1, 2 and 3 failed             | nodes 1 (web-1), 2 (web-2) and 3 (web-3) failed
+            node 1 reported "node 2 costs $1"   | node 1 (web-1) reported "node 2 costs $1"
             node 1 and 5 others                 | node 1 (web-1) and 5 others
             revoke-node node/3 of alpha     | revoke-node node/3 (web-3) of alpha
             """)

@@ -155,6 +155,18 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     }
 
     @Test
+    void anUnreadyReport_isRecognized_afterTheRegistrationHasLeftTheHistory() {
+        owner.registerAs(NodeRole.MEMBER, 1, 1);
+        int truncated = owner.history().size();
+        owner.decide(new ReportReady(NodeId.of(1), 1, 1, false, false, true, clock.instant()));
+
+        replicated.begin(
+                ALPHA, owner.state(), history().subList(truncated, history().size()));
+
+        assertThat(events.find(CHANGES).events()).map(GatewayEvent::summary).containsExactly("Node 1 became unready");
+    }
+
+    @Test
     void aChangeThatWasLoggedButLostInACrash_doesNotHideTheNextOwnersChange() throws IOException {
         SynchronousNamespace next = new SynchronousNamespace();
         owner.register(1, 11);

@@ -107,11 +107,13 @@ public final class AuditEvent {
     /** The groups by which the Events page finds records. The names are stored in the table. */
     public enum Category {
         CHANGE,
+        ENROLLMENT,
         ACCESS,
         REFUSAL,
         CONFIGURATION,
         CONSOLE,
-        /** Changes to accounts and API tokens, which a search must find even after a flood of console events. */
+        ACTION,
+        /** Changes to accounts and API tokens, which a search must find even after a flood of other actions. */
         ACCOUNT,
         GATEWAY
     }
@@ -204,16 +206,16 @@ public final class AuditEvent {
         return Optional.ofNullable(
                 switch (kind) {
                     case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
-                    case CONNECTION, TOKEN, ENROLLMENT, IDENTITY_FORGOTTEN ->
-                        fields.containsKey("reason") ? Category.REFUSAL : Category.ACCESS;
+                    case CONNECTION, TOKEN -> isPermitted() ? Category.ACCESS : Category.REFUSAL;
+                    case ENROLLMENT, IDENTITY_FORGOTTEN -> isPermitted() ? Category.ENROLLMENT : Category.REFUSAL;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
                     case SUMMARY ->
                         Kind.CHANGE.logName().equals(fields.get("summarized_event"))
                                 ? Category.CHANGE
                                 : Category.REFUSAL;
                     case CONFIGURATION -> Category.CONFIGURATION;
-                    case SIGN_IN, SIGN_OUT, CONSOLE_ACTION ->
-                        chain.equals(Chain.ACCOUNTS) ? Category.ACCOUNT : Category.CONSOLE;
+                    case SIGN_IN, SIGN_OUT -> Category.CONSOLE;
+                    case CONSOLE_ACTION -> isPermitted() ? actionCategory() : Category.CONSOLE;
                     case GATEWAY_STARTED,
                             GATEWAY_STOPPED,
                             RESTORED,
@@ -227,6 +229,15 @@ public final class AuditEvent {
                             DROPPED -> Category.GATEWAY;
                     case CHECKPOINT -> null;
                 });
+    }
+
+    /** The reason FAILED corrects the record of a permitted request, so both records must be listed together. */
+    private boolean isPermitted() {
+        return !fields.containsKey("reason") || "FAILED".equals(fields.get("reason"));
+    }
+
+    private Category actionCategory() {
+        return chain.equals(Chain.ACCOUNTS) ? Category.ACCOUNT : Category.ACTION;
     }
 
     public Kind kind() {

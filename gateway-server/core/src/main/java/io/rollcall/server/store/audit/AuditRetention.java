@@ -242,8 +242,9 @@ final class AuditRetention {
                         "the audit records of " + chain + " exceed their share of audit-max-size",
                         "the oldest of these records are deleted earlier than audit-retention specifies;"
                                 + " other records are not affected",
-                        "raise audit-max-size, or look on the Events page for the caller that generates the most"
-                                + " events; to keep the old records, save them with rollcall-gateway audit export");
+                        "raise audit-max-size, or select all kinds on the Events page and look for the caller that"
+                                + " generates the most events; to keep the old records, save them with"
+                                + " rollcall-gateway audit export");
             }
         }
         alarms.retain(AlarmType.AUDIT_SHARE, current::contains);

@@ -1,0 +1,94 @@
+package io.rollcall.server.admin.view;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * A page of events in which an event and its repeats share one row. Repeats need not be adjacent, because a restart
+ * loop alternates between several events. A row has the position of its newest event:
+ *
+ * <pre>
+ *   04:03 node 2 failed
+ *   04:02 node 2 registered          04:03 node 2 failed, 2 times since 04:01
+ *   04:01 node 2 failed        ──▶   04:02 node 2 registered, 2 times since 04:00
+ *   04:00 node 2 registered
+ * </pre>
+ *
+ * @param rows the rows, newest first
+ * @param next the ID before which the next page starts, or empty if there are no older events
+ * @param since see {@link EventPage#since}
+ */
+public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Instant> since) {
+    /** After a longer pause, the same event probably belongs to another incident, and starts a new row. */
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
+
+    private static final int EVENTS_PER_ROW = 5;
+    private static final int MAX_EVENTS = 1_000;
+
+    private static final Pattern HOST_AND_PORT = Pattern.compile("^(\\[.*]|[^:]*):\\d+$");
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
+
+    /** @param events an event and its earlier repeats, newest first */
+    public record Row(List<GatewayEvent> events) {
+        public Row {
+            events = List.copyOf(events);
+        }
+
+        public GatewayEvent newest() {
+            return events.get(0);
+        }
+
+        public GatewayEvent oldest() {
+            return events.get(events.size() - 1);
+        }
+    }
+
+    /**
+     * Reads a bounded number of events, and folds them into at most as many rows as the query's limit.
+     *
+     * @param source must omit the fields that the user may not see, because the rows reveal which events differ
+     */
+    public static FoldedEvents of(EventQuery query, Function<EventQuery, EventPage> source) {
+        EventPage page = source.apply(query.limitedTo(Math.min(query.limit() * EVENTS_PER_ROW, MAX_EVENTS)));
+        List<List<GatewayEvent>> rows = new ArrayList<>();
+        Map<List<?>, List<GatewayEvent>> oldestRows = new HashMap<>();
+        Optional<EventId> last = Optional.empty();
+        boolean hasOlder = page.hasOlder();
+        for (GatewayEvent event : page.events()) {
+            List<?> key = key(event);
+            List<GatewayEvent> row = oldestRows.get(key);
+            if (row == null || event.time().plus(MAX_PAUSE).isBefore(row.get(row.size() - 1).time())) {
+                if (rows.size() == query.limit()) {
+                    hasOlder = true;
+                    break;
+                }
+                row = new ArrayList<>();
+                rows.add(row);
+                oldestRows.put(key, row);
+            }
+            row.add(event);
+            last = Optional.of(event.id());
+        }
+        return new FoldedEvents(rows.stream().map(Row::new).toList(), hasOlder ? last : Optional.empty(), page.since());
+    }
+
+    /** Ignores the caller's port and the numbers in the message, which change with each attempt. */
+    private static List<?> key(GatewayEvent event) {
+        return List.of(
+                event.namespace(),
+                event.summary(),
+                event.nodes(),
+                event.caller(),
+                HOST_AND_PORT.matcher(event.address()).replaceFirst("$1"),
+                event.certificate(),
+                event.cause(),
+                DIGITS.matcher(event.message()).replaceAll(""));
+    }
+}
