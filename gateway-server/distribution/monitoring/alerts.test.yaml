@@ -67,6 +67,60 @@ tests:
           - labels: '{alertname="RollcallStoreUnwritable", severity="critical"}'
             value: 1
 
+  # A test starts at the Unix time 0, so an earlier backup has a negative time. -124200 is 34.5 hours before the start.
+  - name: the backup of a covers b even while a does not report it, until it is old too and is then renewed
+    interval: 5m
+    input_series:
+      - &a-is-up-for-hours {series: 'up{job="rollcall", instance="a"}', values: 1x40}
+      - series: 'rollcall_backup_timestamp_seconds{job="rollcall", instance="a"}'
+        values: -124200 stale _x31 9900x7
+      - series: 'rollcall_backup_timestamp_seconds{job="rollcall", instance="b"}'
+        values: -500000x40
+    promql_expr_test:
+      - {expr: *firing, eval_time: 145m, exp_samples: []}
+      - expr: *firing
+        eval_time: 155m
+        exp_samples:
+          - labels: '{alertname="RollcallBackupOld", severity="warning"}'
+            value: 1
+      - {expr: *firing, eval_time: 170m, exp_samples: []}
+
+  - name: a new gateway has neither a namespace nor a backup, and is installed twice
+    interval: 5m
+    input_series:
+      - *a-is-up-for-hours
+      - series: 'rollcall_info{job="rollcall", instance="a", registry="first"}'
+        values: 1x3 stale
+      - series: 'rollcall_info{job="rollcall", instance="a", registry="second"}'
+        values: _x4 1x20
+      - series: 'rollcall_token_verifications_total{job="rollcall", instance="a"}'
+        values: 0x24
+    promql_expr_test:
+      - {expr: *firing, eval_time: 70m, exp_samples: []}
+
+  - name: the last namespace is deleted, and later the gateway starts on an empty volume and is restored
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_info{job="rollcall", instance="a", registry="original"}'
+        values: 1x19 stale
+      - series: 'rollcall_info{job="rollcall", instance="a", registry="empty"}'
+        values: _x20 1x9 stale
+      - series: 'rollcall_info{job="rollcall", instance="a", registry="restored"}'
+        values: _x30 1x10
+      - series: 'rollcall_token_verifications_total{job="rollcall", instance="a"}'
+        values: 3x19 0x20
+      - series: 'rollcall_revision{job="rollcall", instance="a", namespace="alpha"}'
+        values: 7x4 stale _x9 7x4 stale _x9 7x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - labels: '{alertname="RollcallRegistryLost", severity="critical"}'
+            value: 1
+      - {expr: *firing, eval_time: 35m, exp_samples: []}
+
   - name: one method is slow on a, while b only delays refusals
     interval: 1m
     input_series:

@@ -69,6 +69,32 @@ groups:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           runbook: docs/reference/metrics.md#rollcallfiledescriptorslow
 
+      # A backup at any gateway covers the gateway cluster. The last week counts, so that the alert neither fires while
+      # the gateway with the newest backup restarts, nor ends when that gateway loses its time stamp.
+      - alert: RollcallBackupOld
+        expr: time() - max by (job) (max_over_time(rollcall_backup_timestamp_seconds{job="rollcall"}[7d])) > 36 * 3600
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The newest backup of the gateway is {{ $value | humanizeDuration }} old.
+          runbook: docs/reference/metrics.md#rollcallbackupold
+
+      # A gateway that starts on the wrong volume or etcd prefix takes itself for a new one, and raises no alarm. Only
+      # Prometheus knows that nodes were using another registry.
+      - alert: RollcallRegistryLost
+        expr: |
+          count by (job) (count by (job, registry) (max_over_time(rollcall_info{job="rollcall"}[1d]))) > 1
+          and on (job) max_over_time(rollcall_token_verifications_total{job="rollcall"}[1d]) > 0
+          and on (job) rollcall_info{job="rollcall"}
+          unless on (job) rollcall_revision{job="rollcall"}
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The gateway has started with a new, empty registry, and refuses all nodes.
+          runbook: docs/reference/metrics.md#rollcallregistrylost
+
   # RollcallAlarm covers every type that the other two alarm rules do not name, including types of later versions.
   # The exception is ca_expired, which RollcallAllCasExpired replaces.
   - name: rollcall-alarms

@@ -2,6 +2,6 @@
 @param ErrorReport model
 <section class="card narrow" data-testid="error">
     <h1>${model.heading()}</h1>
-    <p>${model.message()}</p>
+    <p>@template.part.advice(text = model.message())</p>
     <p><a href="/">Go to the overview</a> <span class="muted">(status ${model.status()})</span></p>
 </section>

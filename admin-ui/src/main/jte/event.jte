@@ -27,7 +27,7 @@
         @if(!event.method().isEmpty())<dt>Method</dt><dd>${event.method()}</dd>@endif
         @if(!event.reason().isEmpty())<dt>Refusal reason</dt><dd><a href="/events?reason=${event.reason()}"><code>${event.reason()}</code></a></dd>@endif
         @if(!event.message().isEmpty())<dt>Message</dt><dd>${event.message()}</dd>@endif
-        @if(!event.remedy().isEmpty())<dt>Suggested fix</dt><dd>${event.remedy()}</dd>@endif
+        @if(!event.remedy().isEmpty())<dt>Suggested fix</dt><dd>@template.part.advice(text = event.remedy())</dd>@endif
     </dl>
 </section>
 </div>

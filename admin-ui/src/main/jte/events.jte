@@ -45,7 +45,7 @@
             !{var event = row.newest();}
             <tr data-event="${event.id().toString()}" data-kind="${Parameters.enumValue(event.kind())}">
 <td data-label="Time (${zone})" class="num nowrap"><a id="event-${event.id().toString()}" href="${event.path()}"><time datetime="${event.time().toString()}" title="${Formats.timestamp(event.time())}">${Formats.dayAndTime(event.time())}</time></a></td>
-<th scope="row">@if(!event.reason().isEmpty())<span class="sign warning" aria-hidden="true">△</span> @endif${event.summary()}@if(event.origin() == EventOrigin.LOCAL) <span class="tag" title="Other gateways do not list this event">local</span>@endif@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">${event.remedy()}</span>@endif@endif@template.part.repeats(row = row)</th>
+<th scope="row">@if(!event.reason().isEmpty())<span class="sign warning" aria-hidden="true">△</span> @endif${event.summary()}@if(event.origin() == EventOrigin.LOCAL) <span class="tag" title="Other gateways do not list this event">local</span>@endif@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">@template.part.advice(text = event.remedy())</span>@endif@endif@template.part.repeats(row = row)</th>
 @if(!model.isTab())<td data-label="Namespace">@if(event.namespace().isEmpty())<span class="muted">none</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</td>@endif
 <td data-label="Caller" class="wrap">@if(event.origin() == EventOrigin.REPLICATED && event.kind() == EventKind.CHANGE)<span class="muted">not recorded here</span>@elseif(event.caller().isEmpty())<span class="muted">${event.address().isEmpty() ? "gateway" : "unknown"}</span>@else@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<span class="mono">${EventsModel.caller(event)}</span>@endif@if(!event.certificate().isEmpty()) <span class="muted clip serial" title="Certificate serial number ${event.certificate()}">${event.certificate()}</span>@endif</td>
 <td data-label="Address" class="mono wrap">${event.address()}</td>
@@ -61,10 +61,10 @@
     @endif
     @endif
     @if(model.hasClusterEvents())<p class="small">Only this gateway lists the events that are marked <span class="tag">local</span>. Every gateway lists a namespace's recent changes, but only the gateway that made a change records its caller.</p>@endif
-    @if(model.cutOff().isPresent())<p class="small">This list goes back to ${Formats.timestamp(model.cutOff().get())}. To search the whole audit log, use <code>rollcall-gateway audit export</code>.</p>@endif
+    @if(model.cutOff().isPresent())<p class="small">This list goes back to ${Formats.timestamp(model.cutOff().get())}. To search the whole audit log, run <code class="command">rollcall-gateway audit export ${model.dataDir()}</code> on the gateway's host.</p>@endif
     @if(model.auditHead().isPresent())
-    !{String verify = "rollcall-gateway audit verify /var/lib/rollcall --head " + model.auditHead().get();}
-    <p class="small" data-testid="chain">To check the audit log for edits, copy and run the <code>rollcall-gateway audit verify</code> command, with this gateway's data directory. The command includes the hash of the log's latest checkpoint, which is written every five minutes. Save the command on another machine, and you can run it later to check that the log has not been truncated. <button class="button copy" type="button" data-copy="${verify}">Copy command</button></p>
+    !{String verify = "rollcall-gateway audit verify " + model.dataDir() + " --head " + model.auditHead().get();}
+    <p class="small" data-testid="chain">To check the audit log for edits, copy the command and run it on the gateway's host. It includes the hash of the log's latest checkpoint, which is written every five minutes. Save the command on another machine, and you can run it later to check that the log has not been truncated. <button class="button copy" type="button" data-copy="${verify}">Copy command</button></p>
     @endif
 </section>
 </div>

@@ -45,7 +45,7 @@
         <tr data-reason="${row.reason().reason()}">
 <th scope="row"><a id="reason-${row.reason().reason()}" href="/events?reason=${row.reason().reason()}"><code>${row.reason().reason()}</code></a></th>
 <td data-label="Count" class="right num">${Formats.number(row.reason().count())}</td>
-<td data-label="Suggested fix" class="wrap">@for(var remedy : row.remedies())<p>${remedy}</p>@endfor</td>
+<td data-label="Suggested fix" class="wrap">@for(var remedy : row.remedies())<p>@template.part.advice(text = remedy)</p>@endfor</td>
 <td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="${event.path()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> @if(!event.certificate().isEmpty())<span class="muted" title="Certificate serial number">${event.certificate()}</span> @endif<span class="mono">${event.address()}</span> <span class="muted">${Formats.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
         </tr>
         @endfor
@@ -65,4 +65,5 @@
     </ul>
     @endif
 </section>
+@if(model.backup().isPresent())@template.part.backups(backup = model.backup().get())@endif
 </div>

@@ -16,7 +16,7 @@
         @if(model.isComplete() && JoinTokenModel.enrollsNodes(token))
             <p><a id="connected" href="/namespaces/${namespace}/nodes/${token.lastEnrolled().name()}">Node ${token.lastEnrolled().name()} is connected</a></p>
         @elseif(token.uses() == 0)
-            <p class="small">This list updates automatically. Some failures appear only in the command's output, such as an unreachable gateway, a wrong host name or clock skew. In a gateway cluster, each gateway shows only its own refusals. If you have lost the command, revoke this token and create another.</p>
+            <p class="small">This list updates automatically. Some failures appear only in the command's output, such as an unreachable gateway, a wrong host name or clock skew. In a gateway cluster, each gateway shows only its own refusals. If you have lost the command, <a href="${EnrollmentLinks.revoke(token)}">revoke this token</a> and create another.</p>
         @elseif(!model.isComplete())
             <p class="small">This list updates automatically. If the node does not connect, run <code>rollcall doctor --credentials ${directory}</code> on it.</p>
         @endif

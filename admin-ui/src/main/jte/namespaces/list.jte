@@ -6,7 +6,7 @@
 !{var query = model.query();}
 <section class="card" aria-label="Matching namespaces">
     @if(model.rows().isEmpty())
-        <p class="muted" data-testid="nothing">@if(model.total() == 0)There are no namespaces. An administrator can create one, or add one to the gateway's configuration.@else No namespaces match this filter. <a href="/namespaces">Show all ${Formats.number(model.total())}</a>@endif</p>
+        <p class="muted" data-testid="nothing">@if(model.total() == 0)There are no namespaces. The <a href="/">overview</a> has the first steps.@else No namespaces match this filter. <a href="/namespaces">Show all ${Formats.number(model.total())}</a>@endif</p>
     @else
     <table class="table stack namespaces">
         <thead><tr>

@@ -1,26 +1,35 @@
 @import io.rollcall.server.admin.overview.GettingStarted
 @import io.rollcall.server.admin.overview.GettingStarted.Step
 @param GettingStarted model
-@if(model.step() == Step.CREATE_NAMESPACE)
-<section class="card empty" data-testid="empty">
-    <h2>No namespaces yet</h2>
-    <p>A namespace holds the nodes of one cluster. Create one, and then connect its first node.</p>
-    <p><a class="button primary" href="/create-namespace">Create a namespace</a></p>
-</section>
-@elseif(model.step() != Step.NONE)
-<section class="card empty" data-testid="empty">
-    <h2>No nodes yet</h2>
-    <p>Connect your first node. It will appear here automatically.</p>
-    <ol>
-        @if(model.step() == Step.ENROLL)
-        <li>Create a join token, and run one command on the node to get its credentials.</li>
-        <li>Register the node with the CLI, or from Java or Python.</li>
-        @else
-        <li>Give the node a certificate and a token for its namespace.</li>
-        <li>Connect the node to <code>${model.address()}</code> over TLS and call <code>RegisterNode</code>.</li>
+@if(model.step() != Step.NONE)
+<section class="card empty" aria-labelledby="h-first-steps" data-testid="empty">
+    <h2 id="h-first-steps">First steps</h2>
+    <ol class="steps">
+        @template.overview.step(name = "Create a namespace", isDone = model.hasNamespace(), content = @`
+            @if(!model.mayCreate())
+                <p class="muted">A namespace holds the nodes of one cluster. Ask an administrator for one, or for a role in an existing one.</p>
+            @elseif(model.step() == Step.CREATE_NAMESPACE)
+                <p class="muted">A namespace holds the nodes of one cluster.</p>
+                <p><a class="button primary" href="/create-namespace">Create a namespace</a></p>
+            @else
+                <p class="muted">This gateway has no master key, so each namespace needs your own CA. Describe the namespace in a file, and apply that file:</p>
+                @template.part.command(text = "rollcall namespace apply -f namespaces.yaml")
+            @endif
+        `)
+        @template.overview.step(name = "Connect your first node", isDone = false, content = @`
+            @if(model.step() == Step.CREATE_NAMESPACE || model.step() == Step.ENROLL)
+                <p class="muted">With a join token, a node gets its credentials in one command. The first node bootstraps the cluster, and the others join it.</p>
+            @else
+                <p class="muted">The node needs a certificate and a token for its namespace. It connects to <code>${model.address()}</code> over TLS, and calls <code>RegisterNode</code>.</p>
+            @endif
+            @if(model.hasNamespace())<p><a class="button primary" href="/connect">Connect a node</a></p>@endif
+        `)
+        @if(model.backup().isPresent())
+        @template.overview.step(name = "Back up the gateway", isDone = model.backup().get().last().isPresent(), content = @`
+            <p class="muted">Copy the configuration directory to a safe place now, because backups do not contain its keys. Then copy each daily backup to another machine.</p>
+            <p><a class="button" href="/security#backups">Set up backups</a></p>
+        `)
         @endif
-        <li>The first node in a namespace bootstraps the cluster. All other nodes join that cluster.</li>
     </ol>
-    <p><a class="button primary" href="/connect">Connect a node</a></p>
 </section>
 @endif

@@ -39,14 +39,18 @@
         @endif
     </div>
     @endif
-    <div class="card tile" data-testid="certificate">
-        <h2>Gateway certificate</h2>
-        @if(model.certificateExpiresIn().isNegative())
-            <p class="big">Expired</p>
-            <p class="small">Nodes cannot connect</p>
+    @if(model.backup().isPresent())
+    !{var backup = model.backup().get();}
+    <div class="card tile" data-testid="backup">
+        <h2>Last backup</h2>
+        @if(backup.last().isEmpty())
+            <p class="big muted">None</p>
+        @elseif(backup.isUnreadable())
+            <p class="big muted">Unknown</p>
         @else
-            <p class="big">${Formats.duration(model.certificateExpiresIn())}</p>
-            <p class="small">@if(model.isCertificateExpiringSoon())until expiry. Renew it soon.@else until expiry@endif</p>
+            <p class="big">@template.part.ago(time = backup.last().get(), now = backup.now())</p>
         @endif
+        <p class="small">@if(backup.isOverdue())<span class="sign warning"><span aria-hidden="true">△</span> Overdue.</span> @elseif(backup.isClustered())At this gateway. @endif<a id="show-backups" href="/security#backups">How to back up</a></p>
     </div>
+    @endif
 </section>

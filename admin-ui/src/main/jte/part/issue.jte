@@ -19,9 +19,9 @@
     <details id="${row.id()}" open="${isOpen}">
         <summary id="${row.id()}-summary"><span class="summary">${issue.summary()}</span>@if(!issue.message().isEmpty()) @template.part.quotation(node = issue.nodes().get(0), message = issue.message())@endif</summary>
         <dl>
-            <dt>Effect</dt><dd class="detail ${Formats.sentenceClass(issue.consequence())}">${issue.consequence()}</dd>
-            <dt>Next step</dt><dd class="remedy ${Formats.sentenceClass(issue.remedy())}">${issue.remedy()}</dd>
-            @if(!issue.lastResort().isEmpty())<dt>Last resort</dt><dd class="detail sentence">${issue.lastResort()}</dd>@endif
+            <dt>Effect</dt><dd class="detail ${Formats.sentenceClass(issue.consequence())}">@template.part.advice(text = issue.consequence())</dd>
+            <dt>Next step</dt><dd class="remedy ${Formats.sentenceClass(issue.remedy())}">@template.part.advice(text = issue.remedy())</dd>
+            @if(!issue.lastResort().isEmpty())<dt>Last resort</dt><dd class="detail sentence">@template.part.advice(text = issue.lastResort())</dd>@endif
         </dl>
     </details>
     @template.part.ago(time = issue.since(), now = now)

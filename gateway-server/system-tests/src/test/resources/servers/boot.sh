@@ -1,4 +1,4 @@
-# Boots systemd in an overlay of this machine's root file system. See SystemdHost.java.
+# Boots systemd in an overlay of this machine's root file system. See SystemdContainer.java.
 # Usage: sh -e boot.sh DIRECTORY CGROUP, as the first process of new PID and mount namespaces.
 cd "$1"
 mkdir -p upper work root cgroups

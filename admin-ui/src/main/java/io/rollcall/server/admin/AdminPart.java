@@ -181,6 +181,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 new Object(),
                 () -> console()
                         .externalAddress(tenants.enrollment().publicAddress().host()),
+                config.get(Setting.DATA_DIR).toAbsolutePath().normalize(),
                 clock.instant(),
                 clock));
 
@@ -217,7 +218,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                                 + token.end().truncatedTo(ChronoUnit.SECONDS))
                         .orElse(""),
                 "the programs that use it will then be refused",
-                "create a new token, and remove this one; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
+                "create a new token on the Tokens page, and revoke this one; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
     }
 
     private MetricsEndpoint metricsEndpoint(

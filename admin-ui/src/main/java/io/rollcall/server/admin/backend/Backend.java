@@ -17,6 +17,7 @@ import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.Mutes;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.function.Supplier;
@@ -51,5 +52,6 @@ public record Backend(
         Cache<NamespaceState, NodeCells> cells,
         Object blockLock,
         Supplier<String> consoleAddress,
+        Path dataDir,
         Instant startedAt,
         Clock clock) {}

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Determines why a node is not working. The registry alone cannot show the cause, because a node that is locked out
@@ -78,8 +79,10 @@ public record Diagnoses(
                 Optional.ofNullable(token.lastEnrolled()).flatMap(name -> enrollment.identity(namespace, name));
         return refusals.ofJoinToken(new NamespaceName(namespace), token.id())
                 .filter(refusal -> !hasRenewedSince(enrolled, refusal))
-                .map(refusal ->
-                        problem(refusal.message(), Remedies.of(refusal.cause().name()), refusal));
+                .map(refusal -> problem(
+                        refusal.message(),
+                        Remedies.forCaller(Remedies.of(refusal.cause().name()), namespace, OptionalInt.empty()),
+                        refusal));
     }
 
     /** Returns the refusal with the strongest evidence from which the node has not recovered at any gateway. */
@@ -113,12 +116,12 @@ public record Diagnoses(
         if (revocation != null) {
             String summary = revocation.by() + " revoked the node"
                     + (revocation.reason().isEmpty() ? "" : ": " + revocation.reason());
-            String remedy = Remedies.of(EnrollmentRefusedException.Reason.IDENTITY_REVOKED);
+            String remedy = remedy(identity, EnrollmentRefusedException.Reason.IDENTITY_REVOKED);
             return Optional.of(Diagnosis.failed(Stage.CERTIFICATE, summary, remedy));
         }
         if (identity.state(views.clock().instant()) == EnrolledIdentity.State.EXPIRED) {
             String summary = "the node's key has expired, because the node did not renew its credentials for 30 days";
-            String remedy = Remedies.of(EnrollmentRefusedException.Reason.KEY_EXPIRED);
+            String remedy = remedy(identity, EnrollmentRefusedException.Reason.KEY_EXPIRED);
             return Optional.of(Diagnosis.failed(Stage.CERTIFICATE, summary, remedy));
         }
         return Optional.empty();
@@ -162,7 +165,16 @@ public record Diagnoses(
         if (isDueToClockSkew(caller.namespace(), caller.node(), cause)) {
             return "the node's clock blocks its renewal; " + Remedies.of(EnrollmentRefusedException.Reason.CLOCK_SKEW);
         }
-        return identity(caller).isPresent() ? Remedies.ofEnrolledNode(cause) : Remedies.of(cause.name());
+        String remedy = identity(caller).isPresent() ? Remedies.ofEnrolledNode(cause) : Remedies.of(cause.name());
+        return Remedies.forCaller(
+                remedy, caller.namespace().value(), OptionalInt.of(caller.node().value()));
+    }
+
+    private static String remedy(EnrolledIdentity identity, EnrollmentRefusedException.Reason reason) {
+        return Remedies.forCaller(
+                Remedies.of(reason),
+                identity.namespace().name(),
+                identity.name().nodeId());
     }
 
     private Diagnosis ofListed(NamespaceName namespace, Node node) {
@@ -170,7 +182,7 @@ public record Diagnoses(
             return Diagnosis.failed(
                     Stage.HEARTBEAT,
                     "the node has stopped sending heartbeats",
-                    "check that the node is running and can reach the gateway, and look for errors in its log");
+                    "check that the node is running; to test its connection to the gateway, " + Remedies.DOCTOR);
         }
         boolean hasHeartbeat = lastSeen(namespace, node).isAfter(node.joinedAt().plus(REGISTRATION_MARGIN));
         return new Diagnosis(hasHeartbeat ? Stage.WORKING : Stage.HEARTBEAT, Optional.empty());

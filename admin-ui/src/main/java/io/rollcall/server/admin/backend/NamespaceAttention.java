@@ -145,7 +145,7 @@ public final class NamespaceAttention {
                         + node.details().host(),
                 node.joinedAt(),
                 "the node connects from another machine, and only programs on that machine can reach it",
-                "register each node with an address that the other nodes can reach, for example with 'rollcall register --address HOST:PORT'");
+                "register each node with an address that the other nodes can reach, for example with 'rollcall register --credentials DIR --address HOST:PORT'");
     }
 
     private static Issue ofUnwritableStore(StoreHealth.Failure failure) {

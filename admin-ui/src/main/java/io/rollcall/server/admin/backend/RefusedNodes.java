@@ -2,6 +2,7 @@ package io.rollcall.server.admin.backend;
 
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
+import io.rollcall.server.admin.backend.events.Remedies;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -125,8 +126,8 @@ final class RefusedNodes {
                         .map(Finding::since)
                         .min(Comparator.naturalOrder())
                         .orElseThrow(),
-                "a refused node may keep running, but other nodes cannot find it; 'rollcall doctor' on its machine confirms the cause",
-                problem.map(Problem::remedy).orElse("read the node's log"),
+                "a refused node may keep running, but other nodes cannot find it; 'rollcall doctor --credentials DIR' on its machine confirms the cause",
+                problem.map(Problem::remedy).orElse(Remedies.DOCTOR),
                 "",
                 ids,
                 "");

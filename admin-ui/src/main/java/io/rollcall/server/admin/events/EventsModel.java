@@ -20,8 +20,9 @@ import java.util.Optional;
  *
  * @param auditHead the head of the audit log's latest checkpoint, or empty if the user may not see it
  * @param isTab whether the list is the Events tab of the query's namespace
+ * @param dataDir the argument with which a command finds the audit log
  */
-public record EventsModel(EventQuery query, FoldedEvents page, Optional<String> auditHead, boolean isTab) {
+public record EventsModel(EventQuery query, FoldedEvents page, Optional<String> auditHead, boolean isTab, String dataDir) {
 
     /**
      * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new

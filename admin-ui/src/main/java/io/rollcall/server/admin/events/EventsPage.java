@@ -39,7 +39,7 @@ public record EventsPage(Pages pages, Clock clock) {
     private View listView(AdminFacade facade, EventQuery query) {
         var namespaces = facade.namespaces();
         EventsModel model = new EventsModel(
-                query, facade.reports().foldedEvents(query), facade.reports().auditHead(), false);
+                query, facade.reports().foldedEvents(query), facade.reports().auditHead(), false, facade.dataDirArgument());
         ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
         return View.ofAll(namespaces, "Events", "events", api, new Part("page", "events.jte", model));
     }
@@ -47,7 +47,12 @@ public record EventsPage(Pages pages, Clock clock) {
     private static View tabView(Viewer viewer, String name, EventQuery filter) {
         NamespaceSummary summary = viewer.summary(name);
         EventQuery query = filter.inNamespace(name);
-        EventsModel model = new EventsModel(query, viewer.facade().reports().foldedEvents(query), Optional.empty(), true);
+        EventsModel model = new EventsModel(
+                query,
+                viewer.facade().reports().foldedEvents(query),
+                Optional.empty(),
+                true,
+                viewer.facade().dataDirArgument());
         ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
         return NamespaceTabs.view(viewer, summary, "Events", api, new Part("page", "events.jte", model));
     }

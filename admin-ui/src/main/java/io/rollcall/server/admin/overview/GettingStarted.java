@@ -1,20 +1,26 @@
 package io.rollcall.server.admin.overview;
 
+import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The getting-started card that the overview shows while the gateway has no nodes.
+ * The first steps, which the overview shows while the gateway has no nodes.
  *
  * @param address the address to which nodes connect
+ * @param mayCreate whether the user's role allows creating a namespace
+ * @param backup the last backup, or empty if the user may not see it
  */
-public record GettingStarted(Step step, String address) {
+public record GettingStarted(Step step, String address, boolean mayCreate, Optional<BackupView> backup) {
 
     /** The suggested next step for the user. */
     public enum Step {
         CREATE_NAMESPACE,
+        /** Declare a namespace with an external CA, because the gateway has no master key. */
+        DECLARE_NAMESPACE,
         /** Enroll a node in a managed namespace. */
         ENROLL,
         /** Give a node credentials from an external CA. */
@@ -23,8 +29,14 @@ public record GettingStarted(Step step, String address) {
         NONE
     }
 
-    static GettingStarted of(Viewer viewer, List<NamespaceSummary> namespaces, String address) {
-        return new GettingStarted(nextStep(viewer, namespaces), address);
+    static GettingStarted of(
+            Viewer viewer, List<NamespaceSummary> namespaces, String address, Optional<BackupView> backup) {
+        return new GettingStarted(
+                nextStep(viewer, namespaces), address, viewer.access().canCreateNamespaces(), backup);
+    }
+
+    public boolean hasNamespace() {
+        return step != Step.CREATE_NAMESPACE && step != Step.DECLARE_NAMESPACE;
     }
 
     private static Step nextStep(Viewer viewer, List<NamespaceSummary> namespaces) {
@@ -32,8 +44,8 @@ public record GettingStarted(Step step, String address) {
         if (namespaces.stream().anyMatch(namespace -> namespace.nodes() > 0)) {
             return Step.NONE;
         }
-        if (namespaces.isEmpty() && enrollment.isEnabled()) {
-            return Step.CREATE_NAMESPACE;
+        if (namespaces.isEmpty()) {
+            return enrollment.isEnabled() ? Step.CREATE_NAMESPACE : Step.DECLARE_NAMESPACE;
         }
         return namespaces.stream()
                         .anyMatch(namespace ->

@@ -7,6 +7,7 @@ import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceSummary;
@@ -17,6 +18,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -37,13 +39,13 @@ public record OverviewPage(Pages pages, Clock clock) {
         OverviewFacade overview = facade.overview();
         Map<String, NamespaceHistory> histories = histories(namespaces, overview);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
+        Optional<BackupView> backup = facade.backup();
         Totals totals = Totals.of(
                 namespaces,
                 histories.values(),
                 overview.gatewayHistory(),
                 viewer.access().canViewAll(),
-                facade.certificateExpiry(),
-                now);
+                backup);
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces");
         return View.ofAll(
                 namespaces,
@@ -51,9 +53,11 @@ public record OverviewPage(Pages pages, Clock clock) {
                 "overview",
                 api,
                 new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
-                new Part("overview-totals", "overview/totals.jte", totals),
                 new Part(
-                        "overview-next", "overview/next.jte", GettingStarted.of(viewer, namespaces, gateway.address())),
+                        "overview-next",
+                        "overview/next.jte",
+                        GettingStarted.of(viewer, namespaces, gateway.address(), backup)),
+                new Part("overview-totals", "overview/totals.jte", totals),
                 // A refresh never replaces the container of the node grid. A refresh replaces only the data in
                 // the "overview-cells" element, which fleet.js then draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),

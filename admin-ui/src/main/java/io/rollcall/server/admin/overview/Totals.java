@@ -3,13 +3,13 @@ package io.rollcall.server.admin.overview;
 import io.rollcall.process.NodeState;
 import io.rollcall.server.admin.chart.Sparkline;
 import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.Samples;
 import io.rollcall.server.registry.health.Health;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * @param notReadyHistory the number of expected nodes that were not ready at each sampling time in the last hour
  * @param heartbeats the number of heartbeats in each interval, summed over all namespaces
  * @param showsLatency whether the user may see the call latency, which covers all namespaces
- * @param certificateExpiresIn the time until the gateway's certificate expires
+ * @param backup the last backup, or empty if the user may not see it
  */
 public record Totals(
         List<NamespaceSummary> namespaces,
@@ -29,22 +29,21 @@ public record Totals(
         Samples heartbeats,
         GatewayHistory gateway,
         boolean showsLatency,
-        Duration certificateExpiresIn) {
+        Optional<BackupView> backup) {
 
     static Totals of(
             List<NamespaceSummary> namespaces,
             Collection<NamespaceHistory> histories,
             GatewayHistory gateway,
             boolean showsLatency,
-            Instant certificateExpiry,
-            Instant now) {
+            Optional<BackupView> backup) {
         return new Totals(
                 namespaces,
                 Samples.sum(histories.stream().map(NamespaceHistory::notReady).toList()),
                 Samples.sum(histories.stream().map(NamespaceHistory::heartbeats).toList()),
                 gateway,
                 showsLatency,
-                Duration.between(now, certificateExpiry));
+                backup);
     }
 
     /** Omits the muted clusters, which {@link #muted} counts. */
@@ -114,10 +113,5 @@ public record Totals(
         return gateway.interval()
                 .multipliedBy(
                         Math.max(heartbeats.size(), gateway.latencyMicros().size()));
-    }
-
-    /** Returns whether the gateway's certificate expires within 14 days. */
-    public boolean isCertificateExpiringSoon() {
-        return certificateExpiresIn.compareTo(Duration.ofDays(14)) < 0;
     }
 }

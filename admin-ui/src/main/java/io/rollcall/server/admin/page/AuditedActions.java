@@ -14,6 +14,7 @@ import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.logging.GatewayLog;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.Team;
@@ -192,7 +193,7 @@ public final class AuditedActions {
                     .log("The store did not confirm the action {} of user {}", userAction.name(), user);
             throw new ServiceUnavailableResponse(
                     "The gateway's store did not confirm the change, but it may have been applied anyway."
-                            + " Check the current state, and see the gateway log for details.");
+                            + " Check the current state. For the cause, read " + GatewayLog.LOCATION + ".");
         } finally {
             if (!isDone) {
                 audit.actionRefused(user, address, userAction, RefusalReason.FAILED);

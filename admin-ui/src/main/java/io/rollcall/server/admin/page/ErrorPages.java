@@ -7,6 +7,7 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.access.https.limits.LimitExceededException;
+import io.rollcall.server.base.logging.GatewayLog;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -39,7 +40,7 @@ public record ErrorPages(Pages pages) {
                     .addKeyValue("node", path.get("id"))
                     .setCause(failure)
                     .log("Console request {} {} failed", ctx.method(), ctx.path());
-            respond(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "See the gateway log for details.");
+            respond(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "For the cause, read " + GatewayLog.LOCATION + ".");
         });
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.security;
 
 import io.rollcall.server.admin.events.EventsModel;
+import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.CertificateValidity;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The model of the Security page.
@@ -23,6 +25,7 @@ import java.util.Map;
  * @param blocks the blocked certificates, most recently blocked first
  * @param access the signed-in user's roles
  * @param reloads the reloads of configuration, certificate and key files, newest first
+ * @param backup the last backup, or empty if the user may not see it
  * @param now the time of rendering
  */
 public record SecurityModel(
@@ -32,6 +35,7 @@ public record SecurityModel(
         RoleBindings access,
         List<GatewayEvent> reloads,
         List<RefusedCallers> refused,
+        Optional<BackupView> backup,
         Instant now) {
     static final int MAX_BARS = 40;
     private static final int MAX_CALLERS = 4;
@@ -49,7 +53,15 @@ public record SecurityModel(
         List<RefusedCallers> refused = reports.refusals().stream()
                 .map(reason -> new RefusedCallers(reason, latestByCaller(refusals, reason.reason())))
                 .toList();
-        return new SecurityModel(validity, credentials.size(), blocks, viewer.access(), reloads, refused, now);
+        return new SecurityModel(
+                validity,
+                credentials.size(),
+                blocks,
+                viewer.access(),
+                reloads,
+                refused,
+                viewer.facade().backup(),
+                now);
     }
 
     private static List<GatewayEvent> newest(ReportsFacade reports, EventKind kind, int limit) {

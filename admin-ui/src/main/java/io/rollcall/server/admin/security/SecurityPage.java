@@ -10,7 +10,7 @@ import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
 
 /**
- * Serves {@code /security}, which shows certificate expiry, blocked certificates, refused callers and file reloads.
+ * Serves {@code /security}, which shows certificate expiry, blocked certificates, refused callers, file reloads and backups.
  */
 public record SecurityPage(Pages pages, Clock clock) {
 

@@ -16,6 +16,7 @@ import io.rollcall.server.admin.oidc.OidcUser;
 import io.rollcall.server.admin.oidc.SignInAttempt;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.logging.GatewayLog;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
@@ -186,7 +187,8 @@ public final class OidcSignInPage {
             refuse(
                     ctx.status(HttpStatus.UNAUTHORIZED),
                     next,
-                    "Single sign-on failed. Try again, or check the gateway's log for the cause.");
+                    "Single sign-on failed. Try again. An administrator can find the cause in " + GatewayLog.LOCATION
+                            + ".");
         } catch (IOException e) {
             log.warn("Sign-in through the OIDC provider {} is unavailable: {}", settings.issuer(), e.getMessage());
             refuse(

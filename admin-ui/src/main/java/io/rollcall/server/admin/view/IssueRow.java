@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
 
-    /** The next step in a few words, and the page that has its details and buttons. */
+    /** A link to the page with the details and buttons. Its label names what that page has, and gives no advice. */
     public record Action(String label, String path) {}
 
     /** Returns an element ID that outlasts a refresh, so that the row stays unfolded and keeps the keyboard focus. */
@@ -26,23 +26,24 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
     public Action action() {
         String scope =
                 namespaces.size() == 1 ? "/namespaces/" + namespaces.get(0).name() : "";
-        String path = scope
-                + (issue.nodes().isEmpty()
-                        ? "/events"
-                        : "/nodes/" + issue.nodes().get(0));
+        Action events = new Action("View the events", scope + "/events");
         return switch (issue.cause()) {
-            case "no_heartbeats" -> new Action("Check the machine", path);
-            case "stopped" -> new Action("Start or retire it", path);
-            case "cluster_reset" -> new Action("Review the reset", scope + "/events");
-            case "refused" -> new Action("Restore its access", path);
-            case "no_ready_member", "cannot_start" -> new Action("Start the members", path);
-            case "leader_conflict", "no_leader" -> new Action("Review the reports", path);
-            case "expires_soon", "node_credentials", "certificate_expired", "ca_expired" ->
-                new Action("Renew it", "/security");
-            case "gateway_missing", "peer_unreachable", "gateway_outdated" ->
-                new Action("Check the gateways", "/gateways");
-            case "duplicate_address" -> new Action("Check its address", path);
-            default -> new Action(issue.nodes().isEmpty() ? "View the events" : "Check its log", path);
+            case "cluster_reset" -> events;
+            case "api_tokens" -> new Action("Manage the tokens", "/api-tokens");
+            case "expires_soon", "certificate_expired", "ca_expired" ->
+                new Action("View the certificates", "/security");
+            case "node_credentials", "loopback_address" ->
+                new Action("View the nodes", scope.isEmpty() ? "/namespaces" : scope);
+            case "no_namespace_served", "namespace_damaged", "memory_budget", "connection_budget" ->
+                new Action("View the namespaces", "/namespaces");
+            case "gateway_missing", "gateway_outdated", "peer_unreachable", "peer_address", "stepped_down" ->
+                new Action("View the gateways", "/gateways");
+            default ->
+                issue.nodes().isEmpty()
+                        ? events
+                        : new Action(
+                                "View the node",
+                                scope + "/nodes/" + issue.nodes().get(0));
         };
     }
 }

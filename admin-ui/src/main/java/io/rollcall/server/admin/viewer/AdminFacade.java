@@ -3,6 +3,7 @@ package io.rollcall.server.admin.viewer;
 import io.rollcall.process.Version;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.NamespaceAttention;
+import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.BootstrapPhase;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.IdentityRow;
@@ -21,6 +22,7 @@ import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.registry.leader.LeaderRegister;
+import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -175,9 +177,24 @@ public final class AdminFacade {
         return backend.registry().id();
     }
 
-    /** Returns the expiry time of the certificate that the gateway presents to nodes and browsers. */
-    public Instant certificateExpiry() {
-        return backend.nodePort().certificateExpiry();
+    /** Reads the time of the last backup from the disk. Returns empty unless the user has access to all namespaces. */
+    public Optional<BackupView> backup() {
+        if (!access.canViewAll()) {
+            return Optional.empty();
+        }
+        boolean isClustered = backend.cluster().status().isPresent();
+        String store = isClustered ? "" : " --data-dir " + dataDirArgument();
+        return Optional.of(new BackupView(
+                new BackupStamp(backend.dataDir()).read(),
+                isClustered,
+                "rollcall-gateway backup --keep 14 /var/backups/rollcall%s".formatted(store),
+                backend.clock().instant()));
+    }
+
+    /** Returns the data directory as one word of a shell command, or a placeholder if the user is a tenant. */
+    public String dataDirArgument() {
+        String path = access.canViewAll() ? backend.dataDir().toString() : "DATA_DIR";
+        return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
     /**

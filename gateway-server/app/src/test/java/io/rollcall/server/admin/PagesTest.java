@@ -44,7 +44,7 @@ class PagesTest extends GatewayConsoleTest {
     @Test
     void emptyGateway_showsHowToConnect() {
         assertThat(browser.get("/").body())
-                .contains("No nodes yet", "<code>" + fixture.gateway.address() + "</code>", "RegisterNode");
+                .contains("First steps", "<code>" + fixture.gateway.address() + "</code>", "RegisterNode");
     }
 
     @Test
@@ -267,7 +267,7 @@ class PagesTest extends GatewayConsoleTest {
             HttpResponse<String> response = browser.get(path);
             assertThat(response.statusCode()).isEqualTo(500);
             assertThat(response.body())
-                    .contains("See the gateway log for details")
+                    .contains("journalctl -u rollcall-gateway")
                     .doesNotContain("at io.", "Exception");
         }
     }

@@ -9,9 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.server.access.limits.GatewayBudget;
-import io.rollcall.server.admin.accounts.Account;
-import io.rollcall.server.admin.accounts.ApiToken;
-import io.rollcall.server.admin.accounts.TokenUses;
+import io.rollcall.server.app.check.RecordTypes;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestQuotas;
@@ -20,7 +18,6 @@ import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledKey;
@@ -30,11 +27,8 @@ import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import io.rollcall.server.tenant.state.MemberCertificate;
-import io.rollcall.server.tenant.state.Mute;
-import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.tenant.state.Team;
 import io.rollcall.server.testing.StoredFixtures;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -96,24 +90,9 @@ class RecordFixturesTest {
 
     private static Class<?> typeOf(Kind kind) throws ClassNotFoundException {
         return switch (kind) {
-            case ACCOUNT -> Account.class;
-            case API_TOKEN -> ApiToken.class;
-            case API_TOKEN_USE -> TokenUses.Use.class;
             case SESSION -> Class.forName("io.rollcall.server.admin.signin.Sessions$StoredSession");
-            case CERTIFICATE_BLOCK -> CertificateBlock.class;
-            case TRUST_CHUNK -> Class.forName("io.rollcall.server.tenant.state.Namespaces$Chunk");
             case COOKIE_KEY -> Class.forName("io.rollcall.server.admin.signin.CookieSigner$Key");
-            case NAMESPACE -> NamespaceRecord.class;
-            case NAMESPACE_PREFIX -> Class.forName("io.rollcall.server.tenant.state.PrefixIndex$Stored");
-            case TEAM -> Team.class;
-            case JOIN_TOKEN -> JoinTokenRecord.class;
-            case ENROLLED_IDENTITY -> EnrolledIdentity.class;
-            case ENROLLED_KEY -> EnrolledKey.class;
-            case NAMESPACE_DELETION -> NamespaceDeletion.class;
-            case MUTE -> Mute.class;
-            case UPTIME -> Class.forName("io.rollcall.server.tenant.state.Uptime$Running");
-            case RESTORE -> RestoreRecord.class;
-            case METRICS_TOKEN, API_TOKEN_NAME, IMPORTED_TOKEN, GATEWAY_CA -> String.class;
+            default -> RecordTypes.of(kind).orElseThrow();
         };
     }
 

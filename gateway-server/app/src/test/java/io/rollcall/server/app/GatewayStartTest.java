@@ -176,7 +176,7 @@ class GatewayStartTest {
 
     private String backUp() throws IOException {
         try (Backups backups = Backups.of(dataDir, Clock.systemUTC(), new SecureRandom())) {
-            return backups.backUp(OutputStream.nullOutputStream());
+            return backups.backUp(OutputStream.nullOutputStream()).report();
         }
     }
 

@@ -78,7 +78,7 @@ final class EtcdMaintenance {
                     AlarmType.ETCD_ROLLED_BACK,
                     "etcd was rolled back to an earlier state",
                     "this gateway refuses all writes, and acknowledged changes may have been lost",
-                    "if etcd was restored intentionally, run 'rollcall-gateway adopt-restore' and restart all gateways");
+                    "if etcd was restored intentionally, stop all gateways, run 'rollcall-gateway adopt-restore' at one, and start them again");
             alarms.raiseIf(
                     store.isOutdated(),
                     AlarmType.GATEWAY_OUTDATED,
@@ -106,7 +106,7 @@ final class EtcdMaintenance {
                     strays,
                     "this gateway does not use those endpoints",
                     "correct etcd-endpoints or its DNS records before the next restart. If etcd was restored as a new"
-                            + " cluster, run 'rollcall-gateway adopt-restore' and restart all gateways");
+                            + " cluster, stop all gateways, run 'rollcall-gateway adopt-restore' at one, and start them again");
             store.rollbackDetector().markRegistry();
             StatusResponse status = etcd.status();
             checkVersion(status.getVersion());
@@ -115,8 +115,8 @@ final class EtcdMaintenance {
                     AlarmType.ETCD_SPACE,
                     "etcd has no space left",
                     "writes are refused and no gateway can join, but reads and heartbeats continue",
-                    "compact etcd, defragment every etcd member, then disarm etcd's NOSPACE alarm"
-                            + " (see docs/guides/troubleshooting.md)");
+                    "find the current revision with 'etcdctl endpoint status --write-out=json', and run 'etcdctl compact REVISION',"
+                            + " 'etcdctl defrag --cluster' and 'etcdctl alarm disarm'");
             alarms.raiseIf(
                     !isDev && !warning.isEmpty() && etcd.members() > 1,
                     AlarmType.ETCD_VERSION,

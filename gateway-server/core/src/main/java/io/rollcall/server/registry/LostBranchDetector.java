@@ -51,7 +51,7 @@ public final class LostBranchDetector {
                     caller + " presented revision " + revision + ", which is not in this registry's history",
                     "if the store was restored to an earlier state, all changes acknowledged after that state"
                             + " are lost; affected clients receive a full snapshot of the current state",
-                    "restore the store only from backups made by rollcall-gateway backup; if the store was not restored,"
+                    "restore the store only from backups made by 'rollcall-gateway backup FILE'; if the store was not restored,"
                             + " find out where that client got the revision");
         }
         return false;
@@ -64,8 +64,9 @@ public final class LostBranchDetector {
                     subject(namespace),
                     caller + " is a member of epoch " + memberOfEpoch + ", which this registry has not reached",
                     "the members of that epoch are refused, and the namespace may have two clusters",
-                    "if the store was lost or restored, stop the nodes of the recorded cluster and reset the cluster"
-                            + " state; otherwise, check that the node's storage belongs to this namespace");
+                    "if the store was lost or restored, stop the nodes of the recorded cluster and run 'rollcall cluster reset "
+                            + namespace + " --force --reason restore'"
+                            + "; otherwise, check that the node's storage belongs to this namespace");
         }
     }
 

@@ -47,7 +47,7 @@ class AdviceIT {
             ConsoleHttp admin = signIn(gateway);
 
             assertThatThrownBy(() -> NodeCalls.register(overQuota, 5, 55)).isInstanceOf(StatusRuntimeException.class);
-            awaitAdvice(admin, "alpha", 5, "raise quota-nodes");
+            awaitAdvice(admin, "alpha", 5, "rollcall namespace configure alpha --set quota-nodes=N");
 
             submit(admin, "/namespaces/alpha/evict-nodes?node=3", Map.of());
             awaitAdvice(admin, "alpha", 3, "the node has left or was evicted", "restart the node");
@@ -158,7 +158,7 @@ class AdviceIT {
             assertThat(admin.page(page)).contains("Node 7").doesNotContain("h-problem");
 
             submit(admin, "/namespaces/" + name + "/revoke-nodes?node=7", Map.of());
-            awaitPage(admin, page, "admin revoked the node: a test", "Remove…");
+            awaitPage(admin, page, "admin revoked the node: a test", "Remove…", "node remove " + name + " 7<");
             submit(admin, "/namespaces/" + name + "/remove-nodes?node=7", Map.of());
             refuse(current.connect(gateway), 7);
             awaitPage(admin, page, "an administrator has revoked the key");

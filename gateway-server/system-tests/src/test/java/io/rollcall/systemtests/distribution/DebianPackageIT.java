@@ -167,19 +167,19 @@ class DebianPackageIT {
         sh("dpkg --remove rollcall");
         assertThat(takeSystemctlCalls())
                 .containsExactly(
-                        "stop rollcall-gateway.service rollcall-etcd.service rollcall-galera.service rollcall-mongodb.service",
+                        "stop rollcall-gateway.service rollcall-backup.service rollcall-etcd.service rollcall-galera.service rollcall-mongodb.service",
                         "--system daemon-reload");
 
         assertThat(sh("dpkg --purge rollcall")).doesNotContain("Keeping");
-        assertThat(sh("find /etc /var/lib -name '*rollcall*'")).isEmpty();
+        assertThat(sh("find /etc /var/lib /var/backups -name '*rollcall*'")).isEmpty();
         assertThat(sh("cat /var/lib/dpkg/statoverride")).doesNotContain("rollcall");
     }
 
     private void checkInstallation() throws Exception {
         String relation = RELEASE.equals(Distribution.VERSION) ? "le" : "lt";
         sh("dpkg --compare-versions $(dpkg-query -W -f '${Version}' rollcall) " + relation + " " + RELEASE);
-        assertThat(sh("stat -c '%U:%G %a' /etc/rollcall /var/lib/rollcall"))
-                .isEqualTo("root:rollcall 2750\nrollcall:rollcall 700");
+        assertThat(sh("stat -c '%U:%G %a' /etc/rollcall /var/lib/rollcall /var/backups/rollcall"))
+                .isEqualTo("root:rollcall 2750\nrollcall:rollcall 700\nrollcall:rollcall 750");
         assertThat(sh("dpkg --listfiles rollcall").lines())
                 .contains(
                         "/usr/share/man/man1/rollcall-gateway.1.gz",

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.systemtests.distribution.MonitoringFiles.Query;
 import io.rollcall.systemtests.harness.ClusterConfig;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -62,6 +63,7 @@ class MonitoringIT {
         try (InProcessGateway gateway = start(isOnEtcd);
                 MemberChannel node = NodeCalls.node(gateway, 1)) {
             NodeCalls.register(node, 1, 1);
+            new BackupStamp(gateway.dataDir()).write(Instant.now());
             System.gc(); // The JVM reports pauses only after the first collection.
             await().untilAsserted(() ->
                     assertThat(ConsoleHttp.scrape(gateway)).contains("jvm_gc_pause_seconds", "rollcall_crl_expiry"));

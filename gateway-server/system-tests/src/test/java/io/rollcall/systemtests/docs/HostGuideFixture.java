@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -116,15 +115,12 @@ abstract class HostGuideFixture {
     }
 
     /**
-     * Starts the gateway, and waits until every node has sent a heartbeat. The only acceptable warning is that a new
-     * gateway has no namespace yet.
+     * Starts the gateway, and waits until every node has sent a heartbeat. The gateway must not log a warning.
      */
     void start(String command) throws Exception {
         gateway = shell.start(command);
         gateway.awaitLine("Gateway ready:");
-        assertThat(gateway.lines())
-                .filteredOn(line -> line.contains(" WARN ") || line.contains(" ERROR "))
-                .allMatch(line -> nodes.isEmpty() && line.contains("no namespace is served"));
+        assertThat(gateway.lines()).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
         nodes.forEach(node -> node.awaitHeartbeat(node.client()));
     }
 
@@ -157,7 +153,7 @@ abstract class HostGuideFixture {
                 // The shell has no terminal on which a reader would confirm these commands.
                 .replaceAll("rollcall (node (evict|revoke|remove)|namespace delete) .*", "$0 --yes")
                 .replace("VERSION", Distribution.VERSION)
-                .replace("-DATE", "-" + LocalDate.now())
+                .replace("BACKUP.zip", "backup-*.zip")
                 .replace("host: 0.0.0.0", LOCAL_SETTINGS)
                 .replaceAll("\\b8090\\b", Integer.toString(port))
                 .replaceAll("\\b8443\\b", Integer.toString(consolePort));

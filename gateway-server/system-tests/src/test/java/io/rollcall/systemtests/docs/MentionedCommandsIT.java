@@ -41,6 +41,17 @@ class MentionedCommandsIT {
 
     private static final Pattern WORD = Pattern.compile("\\G *((?:'[^'\\n]*'|\"[^\"\\n]*\"|[^\\s'\"|&;<>#()\\[])+)");
 
+    /** The pages, and the refusals of enrollments, which pages quote. Only a command prints PasswordReset's errors. */
+    private static final Pattern CONSOLE_TEXTS =
+            Pattern.compile("admin-ui/src/main/(java|jte)/(?!.*PasswordReset).*|.*/src/main/.*/tenant/enroll/.*");
+
+    /** Comments and log statements. */
+    private static final Pattern NOT_SHOWN =
+            Pattern.compile("(?s)/\\*\\*.*?\\*/|\\s// [^\\n]*|\\b(log|log\\.warn|log\\.info)\\(.*?\\);");
+
+    private static final Pattern LOG_ADVICE =
+            Pattern.compile("(?i)\\b(its|gateway|gateway's|node's|client's|provider's) logs?\\b");
+
     private final Map<String, CommandLine> programs = Map.of(
             "rollcall", io.rollcall.cli.Main.commandLine(),
             "rollcall-gateway", io.rollcall.server.app.command.Main.commandLine());
@@ -61,6 +72,45 @@ class MentionedCommandsIT {
 
         assertThat(fileTypes).contains("md", "java", "jte", "py", "yaml", "service", "run");
         assertThat(problems).isEmpty();
+    }
+
+    /** A reader of the console has no manual at hand, and the console has no log of the gateway or of a node. */
+    @Test
+    void theConsole_advisesOnlyCompleteCommands_andPromisesNoLog() throws IOException {
+        List<String> problems = new ArrayList<>();
+        for (SourceFile source : SourceFiles.all()) {
+            boolean raisesAlarms = source.name().matches(".*/core/src/main/.*")
+                    && source.text().contains("alarms.raise");
+            if (raisesAlarms || CONSOLE_TEXTS.matcher(source.name()).matches()) {
+                SourceFile file = new SourceFile(
+                        source.name(), NOT_SHOWN.matcher(source.text()).replaceAll(""));
+                commandsIn(file).stream()
+                        .filter(command -> !isComplete(command))
+                        .forEach(command -> problems.add(file.name() + ": " + command));
+                LOG_ADVICE
+                        .matcher(asShown(file))
+                        .results()
+                        .forEach(advice -> problems.add(file.name() + ": " + advice.group()));
+            }
+        }
+
+        assertThat(problems).isEmpty();
+    }
+
+    private boolean isComplete(List<String> words) {
+        if (words.equals(List.of("rollcall", "run")) || words.contains("--help")) {
+            return true; // The former is the name of the supervisor.
+        }
+        CommandLine command = programs.get(words.get(0));
+        for (String word : words) {
+            command = command.getSubcommands().getOrDefault(word, command);
+        }
+        command.getCommandSpec().parser().collectErrors(true);
+        programs.get(words.get(0)).parseArgs(words.stream().skip(1).toArray(String[]::new));
+        // The parser does not require this option, because a variable can replace it.
+        boolean needsCredentials = Set.of("doctor", "register").contains(command.getCommandName());
+        return command.getParseResult().errors().stream().noneMatch(MissingParameterException.class::isInstance)
+                && (!needsCredentials || words.contains("--credentials"));
     }
 
     static Stream<Arguments> mistakes() {
@@ -120,7 +170,8 @@ class MentionedCommandsIT {
             text = text.replaceAll("(`rollcall[^`\\n]*)\\n([^`\\n]*`)", "$1 $2");
         }
         // The audit commands check that their path exists while they parse it.
-        return text.replaceAll("(gateway audit (?:verify|export)) (?:[\\w/.][\\w/.-]*|\"\\$\\w+\")", "$1 .")
+        return text.replaceAll(
+                        "(gateway audit (?:verify|export)) (?:[\\w/.][\\w/.-]*|\\$\\{[^}]*}|\"\\$\\w+\")", "$1 .")
                 .replace("%s--", "--")
                 .replaceAll("\\\\+\\n", " ")
                 .replaceAll("\\$\\{[^}]*}|\\{\\{[^}]*}}|\\{[\\w.]+}|%[sd]", VALUE);

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.testing.GeneratedDocs;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -14,6 +15,7 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,7 +37,8 @@ class MetricsReferenceIT {
                         .options("--peer-port=0")
                         .start();
                 MemberChannel node = NodeCalls.node(gateway, 1)) {
-            // Some metrics are exported only if there is a CRL or a node.
+            // Some metrics are exported only if there is a CRL, a backup or a node.
+            new BackupStamp(gateway.dataDir()).write(Instant.now());
             NodeCalls.register(node, 1, 11);
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .contains("rollcall_etcd_request_duration", "rollcall_crl_expiry"));

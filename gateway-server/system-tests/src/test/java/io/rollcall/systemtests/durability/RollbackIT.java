@@ -77,7 +77,7 @@ class RollbackIT {
         return gateway.log().stream()
                 .anyMatch(line -> line.contains("alpha:")
                         && line.contains("which is not in this registry's history")
-                        && line.contains("restore the store only from backups made by rollcall-gateway backup"));
+                        && line.contains("restore the store only from backups made by 'rollcall-gateway backup FILE'"));
     }
 
     @Test

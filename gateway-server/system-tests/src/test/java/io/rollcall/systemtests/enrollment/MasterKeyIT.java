@@ -74,7 +74,7 @@ class MasterKeyIT {
             }
             assertThat(new EnrollmentClient(namespace).enroll(gateway, token).error())
                     .isEqualTo("join_token_used");
-            assertThat(backups(gateway.dataDir()).backUp(backup))
+            assertThat(backups(gateway.dataDir()).backUp(backup).report())
                     .contains("0 certificate blocks, 1 enrolled key, 1 join token", "does not contain the master key");
             admin.revoke(namespace, IdentityName.node(1));
             gateway.shutDown();

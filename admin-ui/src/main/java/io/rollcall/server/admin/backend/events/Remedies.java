@@ -3,14 +3,28 @@ package io.rollcall.server.admin.backend.events;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.logging.GatewayLog;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The advice that the console displays for each refusal reason. */
+/**
+ * The advice that the console displays for each refusal reason. An action that Rollcall can perform comes with its
+ * command, in which {@link #forCaller} replaces the words NAMESPACE and NODE.
+ */
 public final class Remedies {
+    /** Only the node knows its credentials directory. */
+    public static final String DOCTOR = "run 'rollcall doctor --credentials DIR' on the node";
+
+    private static final String NEW_TOKEN = "'rollcall join-token create NAMESPACE'";
+    private static final String ENROLL = "'rollcall enroll JOIN-TOKEN --credentials DIR'";
+    private static final String ENROLL_REVOKED =
+            "if the caller should regain access, run 'rollcall node remove NAMESPACE NODE' if it is still listed, and "
+                    + NEW_TOKEN + ". Then run " + ENROLL + " on its machine, with an empty credentials directory";
+
     private static final Map<String, String> BY_REASON = new HashMap<>();
 
     static {
@@ -20,7 +34,7 @@ public final class Remedies {
         register(EnrollmentRefusedException.Reason.values(), Remedies::of);
         BY_REASON.put(
                 "CONFIGURATION_INVALID",
-                "fix the configuration files; until then, the gateway uses their last valid versions");
+                "fix the errors that 'rollcall-gateway check-config' lists on the gateway's host; until then, the gateway uses their last valid versions");
         BY_REASON.put("REQUEST_REJECTED", "correct the request as described in this event's error message");
     }
 
@@ -35,12 +49,29 @@ public final class Remedies {
         return BY_REASON.getOrDefault(reason, "");
     }
 
+    /**
+     * Completes the commands in a remedy with what is known about the refused caller.
+     *
+     * @param namespace the caller's namespace, or an empty string if it is unknown
+     */
+    public static String forCaller(String remedy, String namespace, OptionalInt node) {
+        if (namespace.isEmpty()) {
+            return remedy;
+        }
+        String named = remedy.replace("NAMESPACE", namespace);
+        return node.isPresent() ? named.replace("NODE", Integer.toString(node.getAsInt())) : named;
+    }
+
+    private static String raise(String quota) {
+        return "raise " + quota + " with 'rollcall namespace configure NAMESPACE --set " + quota + "=N'";
+    }
+
     /** Returns the remedy for a node whose credentials the gateway issues. */
     public static String ofEnrolledNode(Enum<?> reason) {
         if (isExpiry(reason)) {
             // A node whose clock is days off rejects the gateway's certificate, so the gateway never sees its request.
-            return "check the node's clock, and run 'rollcall doctor' there to find out why it has not renewed; unless"
-                    + " it uses one of Rollcall's clients, run 'rollcall enroll --keep' to renew its credentials";
+            return "check the node's clock, and " + DOCTOR + " to find out why it has not renewed; unless"
+                    + " it uses one of Rollcall's clients, run 'rollcall enroll --keep --credentials DIR' to renew its credentials";
         }
         return of(reason.name());
     }
@@ -72,41 +103,45 @@ public final class Remedies {
             case NODE_ID_IN_USE -> "wait; after a crash, the node registers once its previous session is suspected";
             case DUPLICATE_NODE ->
                 "find the machine that has a copy of this node's volume, and delete the copy's credentials";
-            case EPOCH_MISMATCH -> "the cluster was already reset; check the current epoch";
+            case EPOCH_MISMATCH -> "the cluster was already reset; 'rollcall status NAMESPACE' shows its current state";
             case NEVER_A_MEMBER, EPHEMERAL_NODE ->
-                "if an operator requested this recovery, follow the error message; otherwise, revoke the node";
-            case TOO_MANY_NODES -> "stop or evict unused nodes, or raise quota-nodes";
+                "if an operator requested this recovery, follow the error message; otherwise, run"
+                        + " 'rollcall node revoke NAMESPACE NODE'";
+            case TOO_MANY_NODES -> "stop unused nodes, or " + raise("quota-nodes");
             case EPOCH_ENDED ->
                 "a node that was never ready starts over automatically; keep any other node's data. If the new epoch is intended,"
                         + " move that data aside and restart the node; otherwise, read 'rollcall volume recover --help'";
-            case RUN_CONFLICT -> "give named runs their own namespace, with the bootstrap policy when-empty";
+            case RUN_CONFLICT ->
+                "give named runs their own namespace, with 'rollcall namespace create NAME --bootstrap-policy when-empty'";
             case EPOCH_UNKNOWN -> "check whether the gateway has lost its data, or the node uses the wrong namespace";
             case BOOTSTRAP_PENDING -> "wait until the bootstrap node has reported ready";
-            case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or raise quota-node-ids";
-            case TOO_MUCH_METADATA -> "register nodes with less metadata, or raise quota-metadata";
+            case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or " + raise("quota-node-ids");
+            case TOO_MUCH_METADATA -> "register nodes with less metadata, or " + raise("quota-metadata");
             case TOO_MANY_CONNECTIONS ->
-                "use one connection per client, or raise quota-connections (per namespace)"
-                        + " or max-connections (per gateway)";
-            case TOO_MANY_CALLS -> "fix the client that leaves calls open, or raise quota-connections";
+                "use one connection per client, or " + raise("quota-connections")
+                        + "; the limit of the whole gateway is max-connections in its configuration file";
+            case TOO_MANY_CALLS -> "fix the client that leaves calls open, or " + raise("quota-connections");
             case MEMORY_BUDGET_EXHAUSTED ->
-                "give the gateway more memory, or lower the quotas of its largest namespaces";
-            case TOO_MUCH_CALL_MEMORY -> "fix the client that leaves calls open, or raise quota-connections";
-            case TOO_MANY_WATCHERS -> "fix the client that leaves watches open, or raise quota-connections";
+                "give the gateway more memory (-Xmx in JAVA_OPTS), or lower the quotas on the Settings tab of its largest namespaces";
+            case TOO_MUCH_CALL_MEMORY -> "fix the client that leaves calls open, or " + raise("quota-connections");
+            case TOO_MANY_WATCHERS -> "fix the client that leaves watches open, or " + raise("quota-connections");
             case RESPONSE_BUFFER_FULL, REQUEST_BUFFER_FULL ->
-                "fix the client that reads or sends too slowly, or raise quota-connections";
+                "fix the client that reads or sends too slowly, or " + raise("quota-connections");
             case RATE_EXCEEDED ->
-                "make the client wait for the returned retry delay, or raise quota-read-rate,"
-                        + " quota-write-rate or quota-node-write-rate";
-            case OUT_OF_MEMORY -> "raise -XX:MaxDirectMemorySize, or lower quota-connections";
+                "make the client wait for the returned retry delay, or " + raise("quota-write-rate")
+                        + ", or likewise quota-read-rate or quota-node-write-rate";
+            case OUT_OF_MEMORY ->
+                "raise -XX:MaxDirectMemorySize in the gateway's JAVA_OPTS, or lower quota-connections on the Settings tab of its largest namespaces";
             case STORE_UNAVAILABLE, AUDIT_UNAVAILABLE -> "check the overview page for storage alarms";
-            case NAMESPACE_CLOSING -> "start the nodes sooner, or create a namespace with a longer delete-when-idle";
+            case NAMESPACE_CLOSING ->
+                "start the nodes sooner, or allow more time with 'rollcall namespace create NAME --delete-when-idle DURATION'";
             case NOT_READY -> "retry later; if the error persists, check the overview page for storage alarms";
             case GATEWAY_BEHIND -> "restore this gateway's connection to etcd";
             case NOT_OWNER ->
                 "no action needed; a client that is configured with several gateways switches to the"
                         + " one that owns the namespace";
             case SHUTTING_DOWN -> "no action needed; clients reconnect automatically";
-            case INTERNAL -> "search the gateway log for the incident number, and report the bug";
+            case INTERNAL -> "report the bug, with the entry for the incident number from " + GatewayLog.LOCATION;
         };
     }
 
@@ -121,7 +156,8 @@ public final class Remedies {
                 "put the node's own certificate first in the certificate file, before any CA certificate";
             case CERTIFICATE_CHAIN_TOO_LONG ->
                 "send only the node's certificate and the intermediates that lead to its CA";
-            case NAMESPACE_UNKNOWN -> "configure the namespace, or correct the namespace name in the certificate";
+            case NAMESPACE_UNKNOWN ->
+                "compare the namespace in the certificate with the output of 'rollcall namespace list', and correct the certificate or add the namespace";
             case CERTIFICATE_UNTRUSTED ->
                 "issue a certificate from a CA in the namespace's trust bundle;"
                         + " if the certificate's CA is missing from the bundle by mistake, add the CA";
@@ -134,13 +170,11 @@ public final class Remedies {
                         + " or issue a new certificate";
             case KEY_NOT_ENROLLED -> of(EnrollmentRefusedException.Reason.NOT_ENROLLED);
             case KEY_SUPERSEDED -> of(EnrollmentRefusedException.Reason.KEY_REPLACED);
-            case KEY_REVOKED ->
-                "if the caller should regain access, remove its identity if it is revoked, and enroll it again with a"
-                        + " new join token and an empty credentials directory";
+            case KEY_REVOKED -> ENROLL_REVOKED;
             case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";
             case CERTIFICATE_WEAK -> "reissue the certificate with a longer key, and sign it using SHA-256 or stronger";
             case GATEWAY_UNTRUSTED -> "configure the client to trust the CA that issued the gateway's certificate";
-            case PEER_ALERT -> "check the client's log to find out why the client aborted the handshake";
+            case PEER_ALERT -> DOCTOR + " to find out why it aborted the handshake";
             case PLAINTEXT -> "configure the client to use TLS, and configure any proxies for TLS passthrough";
             case PROXY_HEADER ->
                 "configure the load balancer to send the PROXY protocol header, or correct the"
@@ -151,36 +185,40 @@ public final class Remedies {
             case TIMEOUT, CLOSED ->
                 "check the network between the client and the gateway; no action is needed if the"
                         + " client is a port scanner or a health check";
-            case OTHER -> "see the gateway log for details";
+            case OTHER -> "for the cause, read " + GatewayLog.LOCATION;
         };
     }
 
     public static String of(EnrollmentRefusedException.Reason reason) {
         return switch (reason) {
-            case MALFORMED_REQUEST -> "enroll with 'rollcall enroll' or one of Rollcall's client libraries";
+            case MALFORMED_REQUEST -> "enroll with " + ENROLL + " or one of Rollcall's client libraries";
             case CLOCK_SKEW -> "synchronize the clocks of the node and the gateway, for example with NTP";
-            case JOIN_TOKEN_UNKNOWN -> "check that the whole join token was copied, or create a new one";
-            case JOIN_TOKEN_EXPIRED -> "create a new join token, with a longer lifetime if necessary";
+            case JOIN_TOKEN_UNKNOWN ->
+                "check that the whole join token was copied, or create a new one with " + NEW_TOKEN;
+            case JOIN_TOKEN_EXPIRED ->
+                "create a new join token with 'rollcall join-token create NAMESPACE --lifetime 1d'";
             case JOIN_TOKEN_USED ->
-                "create a new join token for each node, or one with several uses; if you do not recognize the node"
-                        + " that used the token, revoke that node";
-            case JOIN_TOKEN_REVOKED -> "create a new join token if the caller should have access";
+                "create a join token for N nodes with 'rollcall join-token create NAMESPACE --uses N'; if you do not"
+                        + " recognize the node that used the token, run 'rollcall node revoke NAMESPACE ID' with its ID";
+            case JOIN_TOKEN_REVOKED -> "if the caller should have access, create a new join token with " + NEW_TOKEN;
             case KUBERNETES_TOKEN_REFUSED ->
                 "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
                         + " namespace's Settings tab";
             case NOT_ENROLLED, IDENTITY_IN_USE ->
-                "keep the machine's data and credentials. If it should have its ID again, enroll it with a join token"
-                        + " for that ID, which locks out any other machine with the ID";
+                "keep the machine's data and credentials. If it should have its ID again, run"
+                        + " 'rollcall join-token create NAMESPACE --node-id NODE', and then " + ENROLL
+                        + " on the machine. This locks out any other machine with the ID";
             case KEY_REPLACED ->
-                "stop the client that has the old key. To use its machine again, enroll an empty credentials directory";
-            case KEY_EXPIRED -> "if the caller should have access, enroll it again with a new join token";
+                "stop the client that has the old key. To use its machine again, run " + NEW_TOKEN + ", and then "
+                        + ENROLL + " with an empty credentials directory";
+            case KEY_EXPIRED ->
+                "if the caller should have access, run 'rollcall join-token create NAMESPACE --node-id NODE', and then "
+                        + ENROLL + " on its machine";
             case KEY_IN_USE ->
-                "use a join token for the ID that the machine already has, or an empty credentials directory";
-            case IDENTITY_REVOKED ->
-                "if the caller should regain access, remove its identity on the namespace's Nodes tab, and enroll"
-                        + " it again with a new join token and an empty credentials directory";
+                "create a join token for the ID that the machine already has, with 'rollcall join-token create NAMESPACE --node-id ID', or use an empty credentials directory";
+            case IDENTITY_REVOKED -> ENROLL_REVOKED;
             case NO_FREE_NODE_ID ->
-                "remove unused nodes on the namespace's Nodes tab, or create a join token for other node IDs";
+                "remove unused nodes on the namespace's Nodes tab, or allow other IDs with 'rollcall join-token create NAMESPACE --node-ids FIRST-LAST'";
             case TOO_MANY_REQUESTS ->
                 "no action needed, because clients retry; if the refusals continue, look for a client that renews in a"
                         + " loop";
@@ -192,17 +230,18 @@ public final class Remedies {
     private static String of(ConsoleAudit.RefusalReason reason) {
         return switch (reason) {
             case WRONG_PASSWORD -> "ask the user whether they tried to sign in; if not, investigate the source address";
-            case PASSWORD_EXPIRED -> "reset the user's password if the user should have access";
+            case PASSWORD_EXPIRED -> "if the user should have access, reset the password on the Users page";
             case TOO_MANY_ATTEMPTS, TOO_BUSY -> "wait for the time shown on the sign-in page";
-            case OIDC_REFUSED -> "check the OIDC provider's log and the gateway's oidc-* settings";
-            case NO_ROLE -> "assign a role to one of the user's groups (oidc-roles) if the user should have access";
-            case UNKNOWN_TOKEN -> "create a new API token if the client should have access";
+            case OIDC_REFUSED -> "check the gateway's oidc-* settings; for the cause, read " + GatewayLog.LOCATION;
+            case NO_ROLE ->
+                "assign a role to one of the user's groups (oidc-roles in the gateway's configuration file) if the user should have access";
+            case UNKNOWN_TOKEN -> "if the client should have access, create a new API token on the Tokens page";
             case CROSS_ORIGIN, CSRF_TOKEN_MISMATCH ->
                 "reload the console page; if the user did not make this request, find out which website sent it";
-            case FORBIDDEN -> "give the user a higher role if the user should have access";
+            case FORBIDDEN -> "if the user should have access, grant a higher role on the Users page";
             case TOO_MANY_ACTIONS ->
-                "wait ten minutes; if the user did not make these requests, reset the user's password";
-            case FAILED -> "see the gateway log for details";
+                "wait ten minutes; if the user did not make these requests, reset the password on the Users page";
+            case FAILED -> "for the cause, read " + GatewayLog.LOCATION;
         };
     }
 }

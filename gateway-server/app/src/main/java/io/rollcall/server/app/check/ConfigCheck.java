@@ -133,9 +133,6 @@ public final class ConfigCheck {
     private SortedMap<NamespaceName, List<String>> checkNamespaces(TrustPolicies policies) {
         TrustPolicyLoader loader =
                 new TrustPolicyLoader(policies, new GatewayBudget(0, 0), clock, alarms, new NoAudit(), idle, idle);
-        // The store, which this check does not read, may hold further namespaces.
-        boolean mayHaveManaged = Cluster.hasPeerPort(config)
-                || config.get(Setting.MASTER_KEY_FILE).isPresent();
         SortedMap<NamespaceName, List<String>> found = new TreeMap<>();
         IdentityConfig identity = config.identity();
         for (NamespaceConfig namespace : config.namespaces()) {
@@ -148,8 +145,8 @@ public final class ConfigCheck {
             found.put(namespace.name(), ofNamespace.all());
         }
 
-        // If all namespaces have problems, skip this step, whose alarm would claim that none is configured.
-        if (found.containsValue(List.of()) || (config.namespaces().isEmpty() && !mayHaveManaged)) {
+        // If all namespaces have problems, skip this step, whose alarm would only repeat them.
+        if (found.containsValue(List.of())) {
             loader.updateAlarms(found.keySet());
         }
         return found;

@@ -1,14 +1,24 @@
 package io.rollcall.server.app.command;
 
+import io.rollcall.file.OtherUserException;
+import io.rollcall.server.app.check.RecordTypes;
+import io.rollcall.server.base.threads.Program;
+import io.rollcall.server.store.backup.BackupDirectory;
+import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.store.backup.Backups;
+import io.rollcall.server.store.backup.Backups.Written;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -18,20 +28,38 @@ import picocli.CommandLine.Parameters;
             "",
             "The backup has the registry, accounts, API tokens, certificate blocks, namespaces and the generated"
                     + " metrics token, but no audit records. It contains secrets, and is not encrypted. Gateways may"
-                    + " keep running. With the SQLite store, --data-dir is enough instead of --config."
+                    + " keep running. With the SQLite store, --data-dir is enough instead of --config.",
+            "",
+            "Copy the backup to another machine. It contains neither the master key nor the tenants' databases.",
+            "",
+            "After verifying the backup, the command records its time in the data directory. The gateway reports that"
+                    + " time in the console and the metrics."
         },
-        exitCodeList = {"0:success", "1:no backup was made", "2:the arguments or the configuration are invalid"},
+        exitCodeList = {
+            "0:success",
+            "1:no backup was made, it includes damaged records, or old backups could not be deleted",
+            "2:the arguments or the configuration are invalid"
+        },
         footer = {
             "  rollcall-gateway backup --config /etc/rollcall/gateway.yaml backup.zip",
+            "  rollcall-gateway backup --keep 14 /var/backups/rollcall",
             "  rollcall-gateway backup --data-dir /var/lib/rollcall - > backup.zip"
         })
 final class BackupCommand extends Subcommand {
     @Mixin
     private ConfigOptions config = new ConfigOptions();
 
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "Writes a dated file into a directory. If the backup is undamaged, then deletes all but the"
+                    + " newest N files that this option has written there for the same registry.")
+    private @Nullable Integer keep;
+
     @Parameters(
             paramLabel = "FILE",
-            description = "The file to write, which must not exist yet, or - for standard output.")
+            description =
+                    "The file to write, which must not exist yet, or - for standard output. With --keep, a directory.")
     private Path file = Path.of("");
 
     @Override
@@ -40,13 +68,62 @@ final class BackupCommand extends Subcommand {
         if (isStreamed && StandardStream.OUTPUT.isTerminal()) {
             throw usageError("standard output is a terminal; redirect it to a file, and run kubectl exec without -t");
         }
+        if (keep != null && (keep < 1 || isStreamed || !Files.isDirectory(file))) {
+            throw usageError("--keep needs a number of 1 or more, and an existing directory instead of a file");
+        }
         try (Backups backups = open(config)) {
-            if (isStreamed) {
-                // Unlike System.out, this stream reports a failed write.
-                err().println(backups.backUp(new FileOutputStream(FileDescriptor.out)));
-            } else {
-                out().println(backups.backUp(file.toAbsolutePath()));
+            if (keep != null) {
+                backUpAndPrune(backups, keep);
+                return;
             }
+            // Unlike System.out, this stream reports a failed write.
+            Written backup = isStreamed
+                    ? backups.backUp(new FileOutputStream(FileDescriptor.out))
+                    : backups.backUp(file.toAbsolutePath());
+            (isStreamed ? err() : out()).println(backup.report());
+            Optional<String> damage = findDamage(backup);
+            if (damage.isPresent()) {
+                throw new CommandFailure(ExitCode.FAILED, damage.get(), null);
+            }
+            stamp(backups, backup);
+        }
+    }
+
+    private void backUpAndPrune(Backups backups, int count) throws IOException {
+        BackupDirectory directory = backups.scheduledIn(file.toAbsolutePath());
+        Path latest = directory.fileFor(backups.clock().instant());
+        Written backup = backups.backUp(latest);
+        out().println(backup.report());
+        Optional<String> damage = findDamage(backup);
+        if (damage.isPresent()) {
+            String outcome = " No backup was deleted, and the new one is now named " + directory.setAside(latest) + ".";
+            throw new CommandFailure(ExitCode.FAILED, damage.get() + outcome, null);
+        }
+        stamp(backups, backup);
+        try {
+            directory.prune(latest, count).forEach(deleted -> out().println("Deleted " + deleted));
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.FAILED, "An old backup cannot be deleted: " + Program.describe(e), e);
+        }
+    }
+
+    /** A damaged backup is kept, because it can still restore the other namespaces. */
+    private static Optional<String> findDamage(Written backup) {
+        return backup.records().stream()
+                .filter(RecordTypes::isDamaged)
+                .findFirst()
+                .map(record -> "The backup includes damage: the " + record.kind() + " record '" + record.key()
+                        + "' cannot be read. Keep your earlier backups. Restore one of them, or delete the damaged"
+                        + " namespace.");
+    }
+
+    /** The backup is usable without a stamp, and a gateway cluster can be backed up from a machine without a gateway. */
+    private void stamp(Backups backups, Written backup) {
+        try {
+            new BackupStamp(backups.dataDir()).write(backup.time());
+        } catch (IOException | OtherUserException e) {
+            err().println("The gateway will not report this backup, because its time cannot be recorded in "
+                    + backups.dataDir() + ": " + Program.describe(e));
         }
     }
 

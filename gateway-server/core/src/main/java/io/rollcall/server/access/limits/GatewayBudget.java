@@ -112,7 +112,7 @@ public final class GatewayBudget implements RegistryListener {
                     alarm,
                     "the " + resource + " budget is exhausted" + largest,
                     "large namespaces cannot grow, and small ones borrow from a limited reserve",
-                    "raise " + limit + ", or lower the quotas of the largest namespaces");
+                    "raise " + limit + ", or lower the quotas of the largest namespaces on their Settings tab");
         }
     }
 

@@ -15,7 +15,6 @@ import io.rollcall.server.base.config.Settings;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -134,11 +133,6 @@ public final class GrpcEndpoint implements AutoCloseable {
     /** Returns the certificate chain that is presented to new connections, leaf first. */
     public List<CertificateInfo> certificates() {
         return tls.certificates();
-    }
-
-    /** Returns the expiry time of the active server certificate. */
-    public Instant certificateExpiry() {
-        return tls.certificates().get(0).notAfter();
     }
 
     /** Returns the bound port. Before {@link #start}, returns the configured port, where 0 means any free port. */

@@ -145,7 +145,7 @@ public final class TrustPolicies {
         return new TreeSet<>(active.keySet());
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return active.isEmpty();
     }
 

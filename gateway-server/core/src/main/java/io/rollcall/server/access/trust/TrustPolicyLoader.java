@@ -10,6 +10,7 @@ import io.rollcall.server.access.token.KeySetReader;
 import io.rollcall.server.access.token.KeySource;
 import io.rollcall.server.access.token.RemoteJwks;
 import io.rollcall.server.access.token.TokenKeys;
+import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -173,22 +175,31 @@ public final class TrustPolicyLoader {
     }
 
     /**
-     * Raises or clears the alarms about expired CAs, outdated CRLs and a gateway that serves nothing.
+     * Raises or clears the alarms about expired CAs, outdated CRLs and a gateway that serves none of its namespaces.
      *
-     * @param configured the namespaces in the configuration file
+     * @param configured the namespaces that are in the configuration file, or have left it with their data
      */
     public synchronized void updateAlarms(Set<NamespaceName> configured) {
         policies.external().forEach(policy -> new TrustAlarms(alarms, Optional.of(policy.namespace()))
                 .update(policy.material(), clock.instant()));
+        Set<NamespaceName> unserved = new TreeSet<>();
+        if (policies.isEmpty()) {
+            unserved.addAll(configured);
+            // A stored namespace that cannot be used has its own alarm. A new gateway has no namespace at all.
+            alarms.all().stream()
+                    .map(Alarm::subject)
+                    .filter(alarm ->
+                            alarm.type() == AlarmType.TRUST_POLICY || alarm.type() == AlarmType.NAMESPACE_DAMAGED)
+                    .forEach(alarm -> alarm.namespace().ifPresent(unserved::add));
+        }
         alarms.raiseIf(
-                policies.isEmpty(),
+                !unserved.isEmpty(),
                 AlarmType.NO_NAMESPACE_SERVED,
                 "no namespace is served",
                 "all nodes are refused",
-                configured.isEmpty()
-                        ? "on a new gateway, create the first namespace with 'rollcall namespace create NAME'"
-                                + " or 'rollcall namespace apply'; otherwise, check the store and the configuration file"
-                        : "fix the problems that the other alarms report for these namespaces: " + configured);
+                "fix the problems that the other alarms report for these namespaces: " + unserved
+                        + ". If one has left the configuration file, add it again, or delete its data on the"
+                        + " Namespaces page");
     }
 
     public TrustPolicies policies() {

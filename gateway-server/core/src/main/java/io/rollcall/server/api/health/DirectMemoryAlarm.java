@@ -62,7 +62,7 @@ public final class DirectMemoryAlarm extends ServerStreamTracer.Factory implemen
                     SUBJECT,
                     "direct (off-heap) memory is exhausted by request and response buffers",
                     "calls that need more memory are refused with OUT_OF_MEMORY or aborted, while other calls continue",
-                    "give the gateway more memory, raise -XX:MaxDirectMemorySize if it is set, or lower quota-connections");
+                    "give the gateway more memory, raise -XX:MaxDirectMemorySize if it is set, or lower quota-connections with 'rollcall namespace configure NAMESPACE --set quota-connections=N'");
         }
     }
 

@@ -7,6 +7,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.logging.GatewayLog;
 import io.rollcall.server.base.logging.LogQueue;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.base.threads.Watchdog;
@@ -111,7 +112,7 @@ public final class ServingState implements Watchdog.Listener {
                 Subject.of(AlarmType.SHARED_THREAD),
                 "thread " + culprit.name() + " " + problem,
                 "the gateway accepts no more calls and will exit with code 1 in a few seconds",
-                "restart the gateway, and report a bug with the logged stack trace of this thread");
+                "restart the gateway, and report a bug with this thread's stack trace from " + GatewayLog.LOCATION);
         Thread thread = culprit.thread();
         if (thread != null) {
             Throwable stackTrace = new Throwable("current stack trace of the thread");

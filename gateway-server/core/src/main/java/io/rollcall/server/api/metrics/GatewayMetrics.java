@@ -28,6 +28,7 @@ import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -40,6 +41,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditTrail;
+import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import io.rollcall.server.tenant.state.Mutes;
@@ -73,6 +75,8 @@ public final class GatewayMetrics implements AutoCloseable {
     private final LabeledGauge alarmGauge;
     private final LabeledGauge healthGauge;
     private final LabeledGauge nodeGauge;
+    private final LabeledGauge backupGauge;
+    private final BackupStamp backupStamp;
     /**
      * One counter per namespace, which counts the xDS responses that clients rejected (NACKs). This class adds and
      * removes the counters itself, because Micrometer has no equivalent of MultiGauge for counters. Guarded by
@@ -108,6 +112,12 @@ public final class GatewayMetrics implements AutoCloseable {
                 meters,
                 "rollcall.nodes",
                 "Number of listed nodes and missing members, by state: ready, joining, unready, suspected, failed or offline.");
+        this.backupStamp = new BackupStamp(base.config().get(Setting.DATA_DIR));
+        this.backupGauge = new LabeledGauge(
+                meters,
+                "rollcall.backup.timestamp.seconds",
+                "Unix time of the last undamaged backup at this gateway, which is absent until the first one. The value"
+                        + " is 0 if the time stamp cannot be read.");
         addNamespaceGauge(
                 "rollcall.nodes.expected",
                 "Number of nodes that should be ready.",
@@ -274,6 +284,10 @@ public final class GatewayMetrics implements AutoCloseable {
         refreshHealth();
         refreshNackCounters();
         refreshAlarms();
+        backupGauge.set(backupStamp
+                .read()
+                .map(time -> Map.<Tags, Number>of(Tags.empty(), time.getEpochSecond()))
+                .orElse(Map.of()));
         Optional.ofNullable(expiry).ifPresent(ExpiryMetrics::refresh);
         return meters.scrape();
     }

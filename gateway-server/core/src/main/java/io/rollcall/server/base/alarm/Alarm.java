@@ -72,7 +72,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         TLS_CA,
         /** A trust bundle or peer-ca contains an expired CA. Renew or remove that CA. */
         CA_EXPIRED,
-        /** The gateway serves no namespace. Create one, or check the other alarms and the store's settings. */
+        /** The gateway has namespaces, but serves none of them. Check the other alarms and the configuration file. */
         NO_NAMESPACE_SERVED,
         /**
          * A namespace's signing keys cannot be fetched. Restore the JWKS URL within jwks-outage-tolerance, after which
@@ -109,7 +109,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         AUDIT_SHARE,
         /**
-         * A namespace's data is damaged, so it is not served, and backups fail or include the damage. Restore a backup,
+         * A namespace's data is damaged, so it is not served, and backups fail. Restore a backup,
          * or delete the namespace.
          */
         NAMESPACE_DAMAGED,

@@ -3,6 +3,7 @@ package io.rollcall.server.base.reload;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.OpenFilesAlarm;
 import io.rollcall.server.base.config.ConfigException;
+import io.rollcall.server.base.logging.GatewayLog;
 import io.rollcall.server.base.system.StartRefusedException;
 import io.rollcall.server.base.threads.CatchAll;
 import java.io.IOException;
@@ -141,7 +142,7 @@ public final class WatchedFiles {
                     .addKeyValue("namespace", subject.namespace().orElse(null))
                     .setCause(e)
                     .log("unexpected error while reloading {}", subject);
-            refuse("internal error (" + e.getClass().getSimpleName() + "); see the gateway log for details");
+            refuse("internal error (" + e.getClass().getSimpleName() + "); read " + GatewayLog.LOCATION);
         }
     }
 

@@ -40,7 +40,7 @@ final class FreshnessMonitor {
                 AlarmType.ETCD_UNREACHABLE,
                 "etcd is unreachable or has no quorum (" + failure + ")",
                 EFFECT,
-                "check this gateway's connection to etcd, and that a majority of the etcd members are running");
+                "check this gateway's connection to etcd, and that a majority of the etcd members are running, with 'etcdctl endpoint health --cluster'");
         alarms.raiseIf(
                 laggingProbes > CATCH_UP_PROBES
                         && isReplicating.getAsBoolean(), // otherwise another alarm has the cause

@@ -135,7 +135,8 @@ public final class DuplicateNodeDetector implements RegistryListener {
                     subject(namespace),
                     "two processes are alternately registering as node " + formatList(duplicates),
                     "each registration ends the session of the other process",
-                    "find the second machine with this node's certificate, and give each machine its own node id");
+                    "find the second machine with this node's certificate among the addresses on the Events tab, and give"
+                            + " each machine its own node id");
         }
     }
 

@@ -243,8 +243,8 @@ final class AuditRetention {
                         "the oldest of these records are deleted earlier than audit-retention specifies;"
                                 + " other records are not affected",
                         "raise audit-max-size, or select all kinds on the Events page and look for the caller that"
-                                + " generates the most events; to keep the old records, save them with"
-                                + " rollcall-gateway audit export");
+                                + " generates the most events; to keep the old records, save them with 'rollcall-gateway audit export "
+                                + checkpoints.dataDir() + "'");
             }
         }
         alarms.retain(AlarmType.AUDIT_SHARE, current::contains);

@@ -49,6 +49,10 @@ final class Checkpoints {
         this.clock = clock;
     }
 
+    Path dataDir() {
+        return dataDir.toAbsolutePath();
+    }
+
     ChainHead head() {
         return head;
     }
@@ -156,7 +160,8 @@ final class Checkpoints {
                 Subject.of(AlarmType.AUDIT_BROKEN),
                 "the audit log was modified or corrupted: " + problem,
                 "missing records cannot be recovered; audit logging continues, and the damage is recorded in the log",
-                "run 'rollcall-gateway audit verify' to find the first invalid record, and find out what modified the log; then"
+                "run 'rollcall-gateway audit verify " + dataDir()
+                        + "' to find the first invalid record, and find out what modified the log; then"
                         + " restart the gateway to clear this alarm");
     }
 }

@@ -10,6 +10,8 @@ interface BackupStore extends Closeable {
     /** Describes the store in messages. */
     String name();
 
+    String registryId() throws IOException;
+
     /** Reads and verifies the whole store. Gateways may be running. */
     StoreContent read() throws IOException;
 

@@ -15,6 +15,7 @@ import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.sqlite.UnreleasedData;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +32,7 @@ import java.util.List;
 
 /**
  * Backs up and restores a gateway's store. A backup has every kind of record that is not excluded, so a new kind needs
- * no change here. Each method returns a report for the operator. Not thread-safe.
+ * no change here. A backup and a restore each return a report for the operator. Not thread-safe.
  */
 public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom random) implements Closeable {
     private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY, Kind.RESTORE);
@@ -64,28 +65,47 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
         return new Backups(store, dataDir, clock, random);
     }
 
-    /** Writes a backup to a new file, which gets its name only when it is complete and durable. */
-    public String backUp(Path file) throws IOException {
+    /**
+     * A backup that was read back as a restore would read it. Its records have not been parsed.
+     *
+     * @param time the time at which the store was read
+     */
+    public record Written(Instant time, List<RawRecord> records, String report) {
+        /** Omits the secrets. */
+        @Override
+        public String toString() {
+            return report;
+        }
+    }
+
+    /** Writes a backup to a new file, which gets its name only when it is complete and durable, and verifies it. */
+    public Written backUp(Path file) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " already exists; specify another file");
         }
-        BackupContent content = read();
-        byte[] archive = BackupArchive.write(content, random);
+        byte[] archive = BackupArchive.write(read(), random);
         try {
             OwnerOnly.write(file, archive);
         } catch (IOException e) {
             String remedy = "check that its directory exists, is writable and has free space";
             throw new IOException(file + " " + FileFailure.describe("cannot be written", e, remedy), e);
         }
-        return describeBackup(file.toString(), content);
+        try {
+            return written(file.toString(), BackupArchive.read(file).content());
+        } catch (IOException e) {
+            Files.deleteIfExists(file);
+            throw new IOException(file + " was deleted, because it could not be read back; check the disk", e);
+        }
     }
 
-    /** Writes a backup to standard output. Nothing is written unless the whole store could be read. */
-    public String backUp(OutputStream standardOutput) throws IOException {
-        BackupContent content = read();
-        standardOutput.write(BackupArchive.write(content, random));
+    /** Writes a backup to standard output. Nothing is written unless the whole backup could be verified. */
+    public Written backUp(OutputStream standardOutput) throws IOException {
+        byte[] archive = BackupArchive.write(read(), random);
+        BackupContent content = BackupArchive.read(new ByteArrayInputStream(archive), "the new backup")
+                .content();
+        standardOutput.write(archive);
         standardOutput.flush();
-        return describeBackup("standard output", content);
+        return written("standard output", content);
     }
 
     private BackupContent read() throws IOException {
@@ -97,12 +117,19 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
         return new BackupContent(time, new StoreContent(all.namespaces(), records));
     }
 
-    private String describeBackup(String destination, BackupContent content) {
-        return "Backup written to " + destination + ": " + content.summary()
+    private static Written written(String destination, BackupContent content) {
+        String report = "Backup written to " + destination + ": " + content.summary()
+                + "\nCopy it to another machine. It does not contain the tenants' databases, which need their own backups."
                 + (content.hasManagedNamespaces()
                         ? "\nThe backup does not contain the master key. Keep a copy of that file in a separate place:"
                                 + " without it, restored namespaces cannot issue credentials."
                         : "");
+        return new Written(content.time(), content.store().records(), report);
+    }
+
+    /** Returns the scheduled backups of this store's registry in a directory. */
+    public BackupDirectory scheduledIn(Path directory) throws IOException {
+        return new BackupDirectory(directory, store.registryId());
     }
 
     /**

@@ -20,6 +20,11 @@ record EtcdBackupStore(Etcd etcd, String prefix) implements BackupStore {
     }
 
     @Override
+    public String registryId() throws IOException {
+        return new EtcdRegistry(etcd, new EtcdKeys(prefix)).id();
+    }
+
+    @Override
     public StoreContent read() throws IOException {
         return new EtcdRegistry(etcd, new EtcdKeys(prefix)).read();
     }

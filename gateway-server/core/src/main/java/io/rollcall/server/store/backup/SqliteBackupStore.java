@@ -17,6 +17,11 @@ record SqliteBackupStore(Path dataDir) implements BackupStore {
     }
 
     @Override
+    public String registryId() throws IOException {
+        return StoreCopy.registryId(dataDir.resolve(SqliteStore.FILE).toAbsolutePath());
+    }
+
+    @Override
     public StoreContent read() throws IOException {
         Path file = dataDir.resolve(SqliteStore.FILE).toAbsolutePath();
         try {

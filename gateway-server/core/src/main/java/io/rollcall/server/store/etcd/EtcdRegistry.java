@@ -30,6 +30,11 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
         return Requests.retry(CONNECT_ATTEMPTS, EtcdException::isTemporary, () -> EtcdClient.open(config));
     }
 
+    public String id() throws IOException {
+        requireRegistry();
+        return etcd.get(keys.meta()).getValue().toStringUtf8();
+    }
+
     /** Reads all namespaces and records at one etcd revision. */
     public StoreContent read() throws IOException {
         requireRegistry();

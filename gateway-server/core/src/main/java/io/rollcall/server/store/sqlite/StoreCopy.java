@@ -25,13 +25,7 @@ public final class StoreCopy {
      * @throws IOException if the file is missing, is corrupt, or is not a Rollcall database
      */
     public static StoreContent read(Path from) throws IOException {
-        SqliteLibrary.require();
-        if (!Files.exists(from)) {
-            new DatabaseCreation(new DatabaseFile(from)).requireNoUnfinishedRestore();
-            throw new IOException(from + " does not exist; specify the gateway's data directory");
-        }
-        DatabaseFile file = new DatabaseFile(from.toRealPath());
-        file.inspect();
+        DatabaseFile file = existing(from);
         try (Connection connection = Sqlite.connectReadOnly(file)) {
             Queries.execute(connection, "BEGIN");
             Sqlite.checkRegistry(file, connection);
@@ -40,6 +34,28 @@ public final class StoreCopy {
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
+    }
+
+    /** Reads only the id of a database's registry. A gateway may be writing to the database. */
+    public static String registryId(Path from) throws IOException {
+        DatabaseFile file = existing(from);
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Sqlite.checkRegistry(file, connection);
+            return Queries.strings(connection, "SELECT id FROM registry").get(0);
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    private static DatabaseFile existing(Path path) throws IOException {
+        SqliteLibrary.require();
+        if (!Files.exists(path)) {
+            new DatabaseCreation(new DatabaseFile(path)).requireNoUnfinishedRestore();
+            throw new IOException(path + " does not exist; specify the gateway's data directory");
+        }
+        DatabaseFile file = new DatabaseFile(path.toRealPath());
+        file.inspect();
+        return file;
     }
 
     /** Writes the database of a backup to a new file, which is marked so that a gateway refuses it. */

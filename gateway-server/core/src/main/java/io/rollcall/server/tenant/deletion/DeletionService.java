@@ -155,8 +155,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         damaged.forEach((name, problem) -> alarms.raise(
                 Subject.of(AlarmType.NAMESPACE_DAMAGED, name),
                 "the namespace's stored data is damaged (" + problem + ")",
-                "the namespace is not served, and backups fail or include the damage; other namespaces are not affected",
-                "check the disk, and restore a backup into a new, empty store with 'rollcall-gateway restore'."
+                "the namespace is not served, and backups fail; other namespaces are not affected",
+                "check the disk, stop all gateways, and restore a backup into a new, empty store with"
+                        + " 'rollcall-gateway restore FILE'."
                         + " To discard the data instead, stop the namespace's nodes and run"
                         + " 'rollcall namespace delete " + name + "'"));
         alarms.retain(

@@ -116,7 +116,8 @@ public final class IdentityCollector {
                 && (usage(namespace).used() >= max
                         || reclaim(namespace, name -> true).isEmpty())) {
             throw Reason.NO_FREE_NODE_ID.because(namespace.name() + " has reached its limit of " + max + " enrolled"
-                    + " identities; remove unused ones with 'rollcall node remove', or raise quota-nodes");
+                    + " identities; remove unused ones with 'rollcall node remove " + namespace.name()
+                    + " ID', or raise quota-nodes");
         }
         if (!state.identities().hasRoom(namespace.ref())
                 && reclaim(namespace, name -> true).isEmpty()) {

@@ -16,7 +16,8 @@ public final class IdentityRules {
         String option = name.nodeId().isPresent() ? "node-id" : name.kind().label();
         String arguments = namespace + " --" + option + " " + name.name();
         return "keep the machine's data and credentials. If it should be " + name + ", run 'rollcall join-token create "
-                + arguments + "', and pass the token to 'rollcall enroll' on the machine. This locks out any other"
+                + arguments
+                + "', and then 'rollcall enroll JOIN-TOKEN --credentials DIR' on the machine. This locks out any other"
                 + " machine with that ID";
     }
 

@@ -36,7 +36,8 @@ record PodEnrollment(
         String problem = "the gateway cannot verify the service account token: the namespace does not exist or has no"
                 + " Kubernetes rule, or the rule's cluster has not signed the token";
         return keys.areAllCurrent()
-                ? Reason.KUBERNETES_TOKEN_REFUSED.because(problem + "; check the rule with 'rollcall namespace show'")
+                ? Reason.KUBERNETES_TOKEN_REFUSED.because(
+                        problem + "; check the rule with 'rollcall namespace show NAMESPACE'")
                 : Reason.UNAVAILABLE.because(
                         problem + ", or the gateway cannot fetch that cluster's keys; retry later");
     }
@@ -69,7 +70,8 @@ record PodEnrollment(
         long id = range.first() + token.ordinal();
         if (id > range.last()) {
             throw Reason.NO_FREE_NODE_ID.because("pod " + token.pod().name() + " would be node " + id + ", but the"
-                    + " Kubernetes rule has only the ids " + range + "; extend it with 'rollcall namespace configure'");
+                    + " Kubernetes rule has only the ids " + range
+                    + "; extend it with 'rollcall namespace configure NAMESPACE --kubernetes RULE'");
         }
         return IdentityName.node((int) id);
     }

@@ -38,7 +38,7 @@ record TokenEnrollment(
     static EnrollmentRefusedException unknownToken() {
         return Reason.JOIN_TOKEN_UNKNOWN.because("the gateway has no such join token: it was copied incorrectly, it"
                 + " expired more than a week ago, its namespace was deleted, or the gateway was restored; create a new"
-                + " one with 'rollcall join-token create'");
+                + " one with 'rollcall join-token create NAMESPACE'");
     }
 
     /**
@@ -198,7 +198,8 @@ record TokenEnrollment(
             free = collector.reclaim(namespace, taken -> range.contains(taken, podIds));
         }
         return free.orElseThrow(() -> Reason.NO_FREE_NODE_ID.because("all node ids from " + range.first() + " to "
-                + range.last() + " are taken; free one with 'rollcall node remove', or create a join token"
+                + range.last() + " are taken; free one with 'rollcall node remove " + namespace.name()
+                + " ID', or create a join token"
                 + " with other --node-ids"));
     }
 }

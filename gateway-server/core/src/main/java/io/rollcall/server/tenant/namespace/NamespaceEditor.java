@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -311,6 +312,14 @@ public final class NamespaceEditor {
                 served.update(name);
             }
         }
+    }
+
+    /** Returns the namespaces that have left the configuration file, and still have their data. */
+    Set<NamespaceName> retired() {
+        return records.all().stream()
+                .filter(record -> !record.isServed())
+                .map(record -> new NamespaceName(record.name()))
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.namespace;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
@@ -121,6 +122,7 @@ public final class NamespaceImport implements Reloadable {
 
     @Override
     public void checkExpiry() {
-        loader.updateAlarms(watched.keySet());
+        // The stored namespaces matter only while none is served, and this check runs every second.
+        loader.updateAlarms(loader.policies().isEmpty() ? Sets.union(watched.keySet(), editor.retired()) : Set.of());
     }
 }

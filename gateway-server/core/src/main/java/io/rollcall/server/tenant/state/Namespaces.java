@@ -51,7 +51,7 @@ public final class Namespaces {
     private final GatewayBudget budget;
     private final Clock clock;
 
-    record Chunk(String namespace, String content, Instant storedAt) {}
+    public record Chunk(String namespace, String content, Instant storedAt) {}
 
     public Namespaces(
             RecordStore store, StoredRecords.Listener<NamespaceRecord> listener, GatewayBudget budget, Clock clock)

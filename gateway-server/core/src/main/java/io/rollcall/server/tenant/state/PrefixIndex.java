@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param json the stored value, or null if no namespace has the prefix
  */
-record PrefixIndex(
+public record PrefixIndex(
         String prefix, Set<String> names, @Nullable String json) {
-    private record Stored(List<String> namespaces) {}
+    public record Stored(List<String> namespaces) {}
 
     static PrefixIndex read(RecordStore store, String prefix) throws IOException {
         String json = store.get(Kind.NAMESPACE_PREFIX, prefix);

@@ -162,7 +162,7 @@ public final class Teams {
                 throw new ChangeRefusedException(
                         "prefix_in_use",
                         "a team cannot adopt " + record.name() + ", which comes from the configuration file; once it"
-                                + " has left that file, define it with 'rollcall namespace apply', or delete it");
+                                + " has left that file, define it with 'rollcall namespace apply -f FILE', or delete it");
             }
         }
         if (!adopt && !existing.isEmpty()) {

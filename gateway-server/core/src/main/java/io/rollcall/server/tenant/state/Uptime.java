@@ -26,7 +26,7 @@ public final class Uptime {
     private final StoredRecords<Running> records;
     private final Clock clock;
 
-    private record Running(Instant at) {}
+    public record Running(Instant at) {}
 
     /** After a long outage, first restarts the lifetime of the keys that were valid when it began, with a write each. */
     public Uptime(RecordStore store, Identities identities, Clock clock) throws IOException {

@@ -147,7 +147,7 @@ class GetNodesTest {
                 .isFalse();
         assertThat(alpha.alarms.all()).singleElement().satisfies(alarm -> {
             assertThat(alarm.subject()).isEqualTo(Alarm.Subject.of(Alarm.AlarmType.ROLLED_BACK, ServedNamespace.ALPHA));
-            assertThat(alarm.remedy()).contains("only from backups made by rollcall-gateway backup");
+            assertThat(alarm.remedy()).contains("only from backups made by 'rollcall-gateway backup FILE'");
         });
     }
 

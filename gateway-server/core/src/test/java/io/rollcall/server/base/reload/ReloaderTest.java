@@ -301,6 +301,6 @@ class ReloaderTest {
                 .extracting(Alarm::remedy)
                 .singleElement()
                 .asString()
-                .contains("see the gateway log for details");
+                .contains("journalctl -u rollcall-gateway");
     }
 }

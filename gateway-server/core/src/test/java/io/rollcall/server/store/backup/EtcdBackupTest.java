@@ -103,6 +103,15 @@ class EtcdBackupTest {
     }
 
     @Test
+    void aScheduledBackup_isNamedAfterTheRegistry() throws IOException {
+        assertThatThrownBy(() -> backups(etcd).scheduledIn(dir)).hasMessageContaining("there is no registry");
+
+        String report = restore(etcd, OLD);
+
+        assertThat(report).contains("registry id is " + backups(etcd).scheduledIn(dir).registryId() + ".");
+    }
+
+    @Test
     void d3_anInterruptedRestore_keepsGatewaysOut_andCanBeRepeatedWithAnyBackup() throws IOException {
         for (int failing = 2; failing <= TRANSACTIONS; failing++) {
             for (BackupContent next : List.of(NEW, OLD)) {

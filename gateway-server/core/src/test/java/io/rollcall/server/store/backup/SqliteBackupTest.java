@@ -84,8 +84,8 @@ class SqliteBackupTest {
     void aBackup_isOwnerOnly_hasNoSessions_andNeverOverwritesAFile() throws IOException {
         Path data = withOldState("data");
         Path file = dir.resolve("backup.zip");
-        assertThat(backups(data).backUp(file))
-                .endsWith(": 1 namespace, 1 node, 1 account, 0 API tokens, 1 certificate block");
+        assertThat(backups(data).backUp(file).report())
+                .contains(": 1 namespace, 1 node, 1 account, 0 API tokens, 1 certificate block\n", "another machine");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         State old = State.of(OLD);
         assertThat(State.of(BackupArchive.read(file).content()))

@@ -296,6 +296,20 @@ class NamespaceImportTest {
     }
 
     @Test
+    void aGatewayWithoutNamespaces_raisesNoAlarm_unlessTheyHaveLeftItsFile() throws IOException {
+        String none = validContents.get(yaml).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}");
+        Files.writeString(yaml, none);
+        start();
+        assertThat(alarms.all()).isEmpty();
+
+        restoreFiles();
+        restart();
+        Files.writeString(yaml, none);
+        restart();
+        assertThat(alarm(AlarmType.NO_NAMESPACE_SERVED).orElseThrow().remedy()).contains("[alpha, beta]");
+    }
+
+    @Test
     void anAlarm_isRaisedWhileNoNamespaceIsServed() throws IOException {
         BadFile.MISSING_KEY_SET.applyTo(bundle, crl, jwks);
         Files.writeString(yaml, validContents.get(yaml).replace("beta/ca.pem", "none.pem"));

@@ -211,8 +211,6 @@ class KubernetesGuideIT {
         for (Pod pod : kubelet.started()) {
             assertThat(pod.log())
                     .anyMatch(line -> line.startsWith("{") && line.contains("\"INFO\""))
-                    // Gateways on etcd start before the first tenant is applied.
-                    .filteredOn(line -> !(values.contains("endpoints:") && line.contains("no namespace is served")))
                     .noneMatch(KubernetesGuideIT::isWarning);
         }
     }

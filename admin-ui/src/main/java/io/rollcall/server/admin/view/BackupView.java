@@ -1,0 +1,28 @@
+package io.rollcall.server.admin.view;
+
+import io.rollcall.server.store.backup.BackupStamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The last backup that was made at this gateway.
+ *
+ * @param last the time of that backup, or empty if there is none
+ * @param isClustered whether other gateways may have a newer backup
+ * @param command the command that makes a scheduled backup of this gateway
+ */
+public record BackupView(Optional<Instant> last, boolean isClustered, String command, Instant now) {
+    /** The threshold of the alert RollcallBackupOld, by which a daily backup has been missed. */
+    private static final Duration MAX_AGE = Duration.ofHours(36);
+
+    public boolean isUnreadable() {
+        return last.filter(BackupStamp.UNREADABLE::equals).isPresent();
+    }
+
+    /** Never true in a gateway cluster, in which a backup at any gateway is enough. */
+    public boolean isOverdue() {
+        return !isClustered
+                && last.filter(time -> time.plus(MAX_AGE).isBefore(now)).isPresent();
+    }
+}

@@ -1,0 +1,68 @@
+package io.rollcall.server.app.check;
+
+import io.rollcall.server.tenant.state.Mute;
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.admin.accounts.TokenUses;
+import io.rollcall.server.store.RawRecord;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.state.CertificateBlock;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledKey;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.NamespaceDeletion;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.state.PrefixIndex;
+import io.rollcall.server.tenant.state.Team;
+import io.rollcall.server.tenant.state.Uptime;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds damaged records in a backup. The store treats records as opaque, so only parsing them reveals the damage. */
+public final class RecordTypes {
+    private RecordTypes() {}
+
+    /** Returns the type as which a gateway parses a record, or empty if the record is plain text or not in backups. */
+    public static Optional<Class<?>> of(Kind kind) {
+        return switch (kind) {
+            case ACCOUNT -> Optional.of(Account.class);
+            case API_TOKEN -> Optional.of(ApiToken.class);
+            case API_TOKEN_USE -> Optional.of(TokenUses.Use.class);
+            case CERTIFICATE_BLOCK -> Optional.of(CertificateBlock.class);
+            case TRUST_CHUNK -> Optional.of(Namespaces.Chunk.class);
+            case NAMESPACE -> Optional.of(NamespaceRecord.class);
+            case NAMESPACE_PREFIX -> Optional.of(PrefixIndex.Stored.class);
+            case TEAM -> Optional.of(Team.class);
+            case JOIN_TOKEN -> Optional.of(JoinTokenRecord.class);
+            case ENROLLED_IDENTITY -> Optional.of(EnrolledIdentity.class);
+            case ENROLLED_KEY -> Optional.of(EnrolledKey.class);
+            case NAMESPACE_DELETION -> Optional.of(NamespaceDeletion.class);
+            case MUTE -> Optional.of(Mute.class);
+            case UPTIME -> Optional.of(Uptime.Running.class);
+            case RESTORE -> Optional.of(RestoreRecord.class);
+            case METRICS_TOKEN -> Optional.of(String.class);
+            case API_TOKEN_NAME, IMPORTED_TOKEN, GATEWAY_CA, SESSION, COOKIE_KEY -> Optional.empty();
+        };
+    }
+
+    /** Returns whether a gateway would refuse the record. A gateway ignores the kinds that it does not know. */
+    public static boolean isDamaged(RawRecord record) {
+        return Stream.of(Kind.values()).filter(record::hasKind).anyMatch(kind -> !isReadable(kind, record.json()));
+    }
+
+    private static boolean isReadable(Kind kind, String json) {
+        Optional<Class<?>> type = of(kind);
+        try {
+            if (type.isPresent()) {
+                StoredRecords.fromJson(kind, json, type.get());
+            }
+            return true;
+        } catch (IOException damaged) {
+            return false;
+        }
+    }
+}

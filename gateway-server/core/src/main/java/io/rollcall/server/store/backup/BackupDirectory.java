@@ -1,0 +1,66 @@
+package io.rollcall.server.store.backup;
+
+import io.rollcall.file.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Names and prunes the scheduled backups of one registry, such as {@code backup-2030-01-02T030405Z-REGISTRY.zip}. The
+ * names sort by time. They include the registry's id, so that a gateway that has lost its data and started empty does
+ * not delete the backups from which it must be restored.
+ */
+public record BackupDirectory(Path path, String registryId) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    public Path fileFor(Instant time) {
+        return path.resolve("backup-" + TIME.format(time) + "-" + registryId + ".zip");
+    }
+
+    /** Renames a damaged backup, so that it never takes the place of an undamaged one. Returns its new path. */
+    public Path setAside(Path backup) throws IOException {
+        Path renamed = path.resolve(backup.getFileName() + ".damaged");
+        DurableFiles.replace(backup, renamed);
+        return renamed;
+    }
+
+    /**
+     * Deletes the oldest backups, and the remains of interrupted ones. Ignores the files that are dated after the latest
+     * backup, which exist if the clock was once wrong.
+     *
+     * @param latest the undamaged backup that was just written
+     * @param keep the number of backups that remain, including the latest one; at least 1
+     * @return the deleted files
+     */
+    public List<Path> prune(Path latest, int keep) throws IOException {
+        List<Path> obsolete = new ArrayList<>(filesBefore(latest, ".zip.unfinished"));
+        filesBefore(latest, ".zip").stream().skip(keep - 1L).forEach(obsolete::add);
+        for (Path file : obsolete) {
+            Files.deleteIfExists(file);
+        }
+        return obsolete;
+    }
+
+    /** Returns the files newest first. */
+    private List<Path> filesBefore(Path latest, String suffix) throws IOException {
+        Pattern name = Pattern.compile("backup-\\d{4}-\\d\\d-\\d\\dT\\d{6}Z-" + Pattern.quote(registryId + suffix));
+        try (Stream<Path> files = Files.list(path)) {
+            return files.filter(
+                            file -> name.matcher(file.getFileName().toString()).matches())
+                    .filter(file -> file.compareTo(latest) < 0 && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.rollcall.server.store.backup;
+
+import io.rollcall.file.RootGuard;
+import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.server.base.system.SmallFile;
+import io.rollcall.server.store.DataDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+
+/**
+ * The file in the data directory that holds the time of the last undamaged backup. The backup command writes it, and
+ * the gateway reports it. It is not in the store, because a backup only reads the store. Thread-safe.
+ */
+public record BackupStamp(Path dataDir) {
+    /** The time of a stamp that cannot be read. It counts as old, because a missing stamp would end the alerts. */
+    public static final Instant UNREADABLE = Instant.EPOCH;
+
+    private Path file() {
+        return dataDir.resolve("last-backup");
+    }
+
+    /** Reads the time from the disk. Returns empty if no backup has left a stamp. */
+    public Optional<Instant> read() {
+        if (Files.notExists(file())) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Instant.parse(new String(SmallFile.bytes(file()), StandardCharsets.UTF_8).strip()));
+        } catch (IOException | DateTimeParseException unreadable) {
+            return Optional.of(UNREADABLE);
+        }
+    }
+
+    /**
+     * Replaces the time atomically.
+     *
+     * @throws IOException if the directory is missing or read-only, or if root would write to another user's directory
+     * @throws io.rollcall.file.OtherUserException if root would follow a path that another user controls
+     */
+    public void write(Instant time) throws IOException {
+        DataDirectory.requireNotRootForOtherUser(dataDir);
+        RootGuard.check(dataDir);
+        OwnerOnly.write(file(), (time + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+}
