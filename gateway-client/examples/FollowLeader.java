@@ -11,6 +11,7 @@ import javax.net.ssl.SSLSocket;
 /** Follows the leader and calls each peer over mutual TLS: FollowLeader.java GATEWAY CREDENTIALS */
 public class FollowLeader {
     public static void main(String[] args) throws Exception {
+        Thread.setDefaultUncaughtExceptionHandler(GatewayClient::exitWithFailure);
         GatewayClient client = GatewayClient.builder()
                 .target(args[0])
                 .credentials(NodeCredentials.fromDirectory(Path.of(args[1])))

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 /** The node of docs/getting-started.md. Its arguments are a credentials directory and the port to advertise. */
 public class Join {
     public static void main(String[] args) throws InterruptedException {
+        Thread.setDefaultUncaughtExceptionHandler(GatewayClient::exitWithFailure);
         GatewayClient client = GatewayClient.builder()
                 .target(System.getenv().getOrDefault("ROLLCALL_TARGET", "localhost"))
                 .credentials(NodeCredentials.fromDirectory(Path.of(args[0])))

@@ -88,6 +88,17 @@ class RendezvousTest(AgentCase):
         eventually(lambda: 3 not in third._view.nodes, "the finished agent has left")
         self.assertEqual(0, third.restart_reasons(), "the remaining workers may finish")
 
+    def test_h2_a_failed_agent_stays_listed_but_nobody_waits_for_its_return(self):
+        first, second = self.agent(1), self.agent(2)
+        self.assert_round(self.enter(first, second), 1, (1, 2))
+
+        first.close(error=LookupError())
+        eventually(lambda: 1 not in second._view.nodes, "the failure is noticed")
+        self.assertEqual("failed", second._view.all_nodes[1].status)
+        self.assertEqual(1, second.restart_reasons())
+        self.assertEqual("degraded", cluster_health(self.operator(self.gateway)))
+        self.assert_round(self.enter(second, self.agent(3)), 2, (2, 3))
+
     def test_a_replaced_agent_advises_separate_credentials(self):
         first = self.agent(1)
         self.agent(1)

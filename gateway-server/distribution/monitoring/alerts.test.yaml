@@ -339,15 +339,16 @@ tests:
       - {expr: *firing, eval_time: 8m, exp_samples: []}
       - {expr: *firing, eval_time: 11m, exp_samples: []}
 
-  - name: a member crashes every five minutes
+  - name: a member crashes every five minutes, which the gateway reports as one fault from the fifth crash on
     interval: 1m
     input_series:
       - *a-is-up
       - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="orders"}'
-        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210 0x3 1510 0x3 1810 0x3 2110 0x3 2410 0x3
+        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210+60x23
     promql_expr_test:
+      - {expr: *firing, eval_time: 19m, exp_samples: []}
       - expr: *firing
-        eval_time: 43m
+        eval_time: 26m
         exp_samples:
           - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="orders"}'
             value: 1

@@ -170,17 +170,12 @@ groups:
           runbook: docs/reference/metrics.md#rollcallclusterdown
 
       # The rule measures each fault by itself, so a rolling restart can take any time while no member takes eight minutes.
-      # The second term covers a slow restart loop, in which one fault keeps returning.
-      # Its resets may date from a mute, so that a loop which outlasts the mute is not hidden for another hour.
+      # The gateway reports a restart loop as one continuous fault.
       - alert: RollcallClusterDegraded
         expr: |
           max by (job, namespace) (
             max_over_time(rollcall_health_fault_seconds{job="rollcall"}[2m]) > 300
               unless max_over_time(rollcall_health_muted{job="rollcall"}[2m]) == 1
-            or
-            max_over_time(rollcall_health_fault_seconds{job="rollcall"}[10m]) > 600
-              and resets(rollcall_health_fault_seconds{job="rollcall"}[1h]) >= 5
-              unless max_over_time(rollcall_health_muted{job="rollcall"}[10m]) == 1
           )
           unless on (job, namespace) ALERTS{alertname="RollcallClusterDown", alertstate="firing"}
         for: 5m

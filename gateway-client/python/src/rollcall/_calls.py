@@ -175,6 +175,12 @@ class Calls:
                     raise failure
                 (failures if connection.endpoint in tried else discounted).append(failure)
 
+    def call_without_threads(self, method: Method, request: Any) -> Any:
+        """Makes one attempt, also in an atexit handler, where Python 3.12 starts no threads. Raises grpc.RpcError."""
+        with self.connections.preferred() as connection:
+            metadata = connection.prepare_call(method.needs_token)
+            return _unary(connection, method)(request, timeout=self.timeout, metadata=metadata)
+
     def share(self, deadline: float, connection: Connection, tried: Set[Endpoint]) -> float:
         """Returns the seconds to wait before trying the next address. ``deadline`` is a ``time.monotonic`` value."""
         untried = self.connections.count_untried(connection, tried, (deadline - time.monotonic()) / MAX_SHARES)

@@ -22,6 +22,7 @@ from ._enrolled_directory import EnrolledDirectory
 from ._enrollment import repair
 from ._enrollment_state import EnrollmentState
 from ._epoch_file import EpochFile
+from ._failure import failure_of
 from ._hosts import canonical
 from ._member import ClusterMember
 from ._model import Health, Leadership, NodeList, Revision, Stats
@@ -44,7 +45,8 @@ _DEFAULT_REGISTER_TIMEOUT = 30.0
 class GatewayClient:
     """A client for a Rollcall gateway. The client acts as the node, operator or reader in its certificate.
 
-    When the client is used as a context manager, leaving the block calls :meth:`close`.
+    When the client is used as a context manager, leaving the block calls :meth:`close`, or :meth:`fail` after an
+    exception.
 
     ``targets`` are one or more ``host:port`` addresses of gateways that serve the same registry. The client derives an
     order of preference from its identity, and fails over to the next address when one fails. About five minutes after a
@@ -344,6 +346,18 @@ class GatewayClient:
             if resource in self._open:
                 self._open.remove(resource)
 
+    def fail(self, error: Optional[BaseException]) -> None:
+        """Like :meth:`close`, but the open members and sessions report the error; see :meth:`ClusterMember.fail`."""
+        failure = failure_of(error)
+        if self._connections.is_inherited:
+            return
+        with self._lock:
+            for resource in self._open:
+                loop = resource._loop if isinstance(resource, ClusterMember) else resource
+                if failure and isinstance(loop, SessionLoop):
+                    loop.failure = failure
+        self.close()
+
     def close(self) -> None:
         """Closes all members, sessions, watches and connections, which deregisters the node. Never raises."""
         if self._connections.is_inherited:
@@ -362,5 +376,5 @@ class GatewayClient:
     def __enter__(self) -> "GatewayClient":
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, _type: object, error: Optional[BaseException], _traceback: object) -> None:
+        self.fail(error)

@@ -15,6 +15,7 @@ from ._description import NodeDescription
 from ._epoch_file import Content, EpochFile, State
 from ._epoch_requester import EpochRequester
 from ._errors import EpochEndedError, GatewayError
+from ._failure import failure_of
 from ._member_reports import MemberReports, is_same_cluster
 from ._model import ClusterStart
 from ._reads import Reads
@@ -61,9 +62,9 @@ class ClusterMember:
     its listener also receives :meth:`SessionListener.epoch_ended`. To start again, leave the old cluster, close the
     member and create a new one.
 
-    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`start`, the waits,
-    :meth:`report_ready`, :meth:`retire` and :meth:`close` block. The session's listener may call ``close``, but must
-    not wait.
+    Leaving the ``with`` block calls :meth:`close`, or :meth:`fail` after an exception. This class is thread-safe. Only
+    :meth:`start`, the waits, :meth:`report_ready`, :meth:`retire`, :meth:`fail` and :meth:`close` block. The session's
+    listener may call ``close``, but must not wait.
     """
 
     def __init__(
@@ -142,9 +143,9 @@ class ClusterMember:
     def start(self) -> ContextManager[ClusterStart]:
         """Calls :meth:`wait_for_start` before a ``with`` block, and :meth:`report_ready` after it.
 
-        The block must create or join the cluster, and the node may serve after the block. If a step raises, the member
-        is closed, so that another node can take over the bootstrap immediately (B3). After an EpochEndedError, discard
-        the cluster that the block has created or joined.
+        The block must create or join the cluster, and the node may serve after the block. If a step raises,
+        :meth:`fail` is called, so that another node can take over the bootstrap immediately (B3). After an
+        EpochEndedError, discard the cluster that the block has created or joined.
 
         Without ``with``, this method has no effect, and discarding its result causes a RuntimeWarning.
         """
@@ -157,8 +158,8 @@ class ClusterMember:
             start = self.wait_for_start()
             yield start
             self.report_ready(start)
-        except BaseException:
-            self.close()
+        except BaseException as e:
+            self.fail(e)
             raise
 
     def wait_for_end(self) -> SessionState:
@@ -262,6 +263,18 @@ class ClusterMember:
         self._loop.is_retiring = True
         self.close()
 
+    def fail(self, error: Optional[BaseException]) -> None:
+        """Like :meth:`close`, but the node stays listed as failed, so that its cluster is degraded or down (H2).
+
+        Only the name of the exception's type is sent, because every node of the namespace can read it. As with
+        ``close``, stop the node's server first, because a new cluster may start once all members have left (B4).
+
+        These values report an orderly stop instead: None, KeyboardInterrupt, a cancellation, and SystemExit with the
+        code None, 0, 130 or 143.
+        """
+        self._loop.failure = failure_of(error)
+        self.close()
+
     def close(self) -> None:
         """Ends the session and deregisters the node. Waiting calls fail. Never raises, and keeps the epoch file."""
         if self._connections.is_inherited:
@@ -274,8 +287,8 @@ class ClusterMember:
     def __enter__(self) -> "ClusterMember":
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, _type: object, error: Optional[BaseException], _traceback: object) -> None:
+        self.fail(error)
 
     # --- Internals ---
 

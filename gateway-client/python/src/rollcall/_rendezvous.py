@@ -12,9 +12,11 @@ from typing import Callable, Dict, List, Optional, Tuple, TypeVar, Union
 from ._calls import GET_LEADER
 from ._client import GatewayClient
 from ._errors import CredentialsError, GatewayError
+from ._failure import failure_of
 from ._model import Node
 from ._presence import Peer, Prober, Responder, answer_of
 from ._rounds import (
+    FAILED,
     FINISHED,
     RUNNING,
     WAITING,
@@ -190,15 +192,20 @@ class Rendezvous:
             _log.warning("Node %s keeps its workers until nodes %s return or are replaced", self.node_id, members)
         self._silent_members = members
 
-    def close(self, is_job_finished: bool = False) -> None:
-        """Deregisters the agent, whose workers must have stopped. A finished job is announced to the other agents."""
-        if is_job_finished and self._round is not None and not self._session.state.is_terminal:
+    def close(self, is_job_finished: bool = False, error: Optional[BaseException] = None) -> None:
+        """Deregisters the agent, whose workers must have stopped. A finished job is announced to the other agents.
+
+        After an ``error``, the agent stays listed as failed, like one whose lease has expired. It therefore first
+        announces that it has left its round, so that the others neither probe it nor wait for its return.
+        """
+        phase = FINISHED if is_job_finished else FAILED if failure_of(error) else None
+        if phase is not None and self._round is not None and not self._session.state.is_terminal:
             try:
-                self._publish_once(AgentState(self._job.id, FINISHED, self._round.number))
-            except GatewayError as e:
-                _log.warning("Node %s could not announce that job %s has finished: %s", self.node_id, self._job.id, e)
+                self._publish_once(AgentState(self._job.id, phase, self._round.number))
+            except (GatewayError, CredentialsError) as e:
+                _log.warning("Node %s could not announce that it has %s: %s", self.node_id, phase, e)
         self._responder.close()
-        self._session.close()
+        self._session._fail(error)
         self._prober.close()
         self._watch.close()
         self._watcher.join()
@@ -224,6 +231,8 @@ class Rendezvous:
         state = AgentState.of(after) if after and after.status == "active" else None
         if state is not None and (state.job, state.phase) == (self._job.id, FINISHED):
             self._is_job_finished = True
+        if after is not None and state is not None and state.phase == FAILED:
+            self._peers.pop(after.id, None)
         if after is None and before is not None and before.is_live:
             self._peers.pop(before.id, None)  # The node was removed while it had a lease, so it has left.
 

@@ -24,7 +24,7 @@ from ._model import Node
 from ._presence import Peer
 from ._view import ClusterView
 
-WAITING, RUNNING, FINISHED = "waiting", "running", "finished"
+WAITING, RUNNING, FINISHED, FAILED = "waiting", "running", "finished", "failed"
 _MEMBERS = "torchrun.members."
 _IDS_PER_ENTRY = 90  # A metadata value has at most 1024 characters, and a node id at most 10 digits.
 

@@ -5,6 +5,7 @@ from typing import Mapping, Optional, Sequence, Tuple
 
 from . import _arguments
 from ._calls import REPORT_READY, UPDATE_LEADER, Calls
+from ._failure import failure_of
 from ._model import LeaderReport, Registration, Revision, leader_id_of
 from ._session_events import SessionState
 from ._session_loop import SessionLoop
@@ -17,7 +18,8 @@ class NodeSession:
     The session ends if another process registers as the same node, or if the node is evicted. To form a cluster, use
     a :class:`ClusterMember` instead.
 
-    When the session is used as a context manager, leaving the block closes the session and removes the node.
+    When the session is used as a context manager, leaving the block closes the session and removes the node. An
+    exception is reported as by :meth:`ClusterMember.fail`.
     """
 
     def __init__(self, calls: Calls, loop: SessionLoop) -> None:
@@ -92,6 +94,10 @@ class NodeSession:
         """Stops the heartbeats and deregisters the node. Discards an unsent update. Never raises GatewayError."""
         self._loop.close()
 
+    def _fail(self, error: Optional[BaseException]) -> None:
+        self._loop.failure = failure_of(error)
+        self.close()
+
     def _abandon(self) -> None:
         """Stops the heartbeats, but leaves the node registered until its lease expires."""
         self._loop.close(remove=False)
@@ -99,8 +105,8 @@ class NodeSession:
     def __enter__(self) -> "NodeSession":
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, _type: object, error: Optional[BaseException], _traceback: object) -> None:
+        self._fail(error)
 
 
 class EligibleSession(NodeSession):

@@ -75,6 +75,8 @@ class SessionLoop:
         self.is_unready = False
         self.has_disk = False
         self.is_retiring = False
+        self.failure = ""
+        """The failure that the deregistration reports, or an empty string for an orderly stop (H2)."""
         self.lists_nodes = True
         """Whether registrations request the other nodes. A node that watches its namespace already has them."""
         self.latest: Optional[Registration] = None
@@ -301,6 +303,8 @@ class SessionLoop:
     def _leave(self, incarnation: int, timeout: float) -> bool:
         """Returns whether the call has succeeded."""
         request = pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation, retire=self.is_retiring)
+        if not self.is_retiring:
+            request.failure = self.failure
         try:
             self._calls.call(REMOVE_NODE, request, timeout)
         except (GatewayError, CredentialsError, ValueError) as e:

@@ -11,9 +11,10 @@ import threading
 from concurrent import futures
 from datetime import timedelta
 from pathlib import Path
-from typing import Callable, Iterator, TypeVar
+from typing import Callable, Iterator, Optional, TypeVar
 
 from torch.distributed import DistError, PrefixStore, TCPStore
+from torch.distributed.elastic.multiprocessing import SignalException
 from torch.distributed.elastic.rendezvous import (
     RendezvousClosedError,
     RendezvousConnectionError,
@@ -100,13 +101,16 @@ class RollcallHandler(RendezvousHandler):
 
     def shutdown(self) -> bool:
         # torchrun calls this method from a finally block, with an exception in flight unless the workers succeeded.
-        # An agent that has failed only leaves, so that the others can continue.
-        self._close(is_job_finished=sys.exc_info()[1] is None)
+        # An agent that has failed does not end the job, so that the others can continue.
+        error = sys.exc_info()[1]
+        # A spare agent exits with RendezvousClosedError when the job has finished without it.
+        is_orderly = isinstance(error, (RendezvousClosedError, SignalException))
+        self._close(is_job_finished=error is None, error=None if is_orderly else error)
         return True
 
-    def _close(self, is_job_finished: bool) -> None:
+    def _close(self, is_job_finished: bool, error: Optional[BaseException] = None) -> None:
         atexit.unregister(self._close)
-        self._rendezvous.close(is_job_finished)
+        self._rendezvous.close(is_job_finished, error)
         self._client.close()
 
 

@@ -19,8 +19,8 @@ Cancellation has these effects:
 - A wait or an iteration stops immediately, and loses no view and no start. A ready report is still sent.
 - A call stops immediately, but its request may still take effect, as after a timeout.
 - ``register`` first awaits the attempt in flight, and removes the node if that attempt has succeeded.
-- ``start`` closes the member.
-- ``close`` first completes.
+- ``start`` and an ``async with`` block close their object, and report no failure.
+- ``close`` and ``fail`` first complete.
 """
 
 import asyncio
@@ -57,7 +57,7 @@ class _Closing:
     async def __aenter__(self: T) -> T:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
+    async def __aexit__(self, _type: object, error: Optional[BaseException], _traceback: object) -> None:
         await self.close()
 
 
@@ -148,8 +148,8 @@ class ClusterMember(_Closing):
             start = await self.wait_for_start()
             yield start
             await self.report_ready(start)
-        except BaseException:
-            await self.close()
+        except BaseException as e:
+            await self.fail(e)
             raise
 
     async def wait_for_end(self) -> SessionState:
@@ -185,8 +185,14 @@ class ClusterMember(_Closing):
     async def retire(self) -> None:
         await _complete(self._member.retire)
 
+    async def fail(self, error: Optional[BaseException]) -> None:
+        await _complete(lambda: self._member.fail(error))
+
     async def close(self) -> None:
         await _complete(self._member.close)
+
+    async def __aexit__(self, _type: object, error: Optional[BaseException], _traceback: object) -> None:
+        await self.fail(error)
 
 
 class NodeSession(_Closing):
@@ -222,6 +228,9 @@ class NodeSession(_Closing):
 
     async def close(self) -> None:
         await _complete(self._session.close)
+
+    async def __aexit__(self, _type: object, error: Optional[BaseException], _traceback: object) -> None:
+        await _complete(lambda: self._session._fail(error))
 
 
 class GatewayClient(_Closing):
@@ -324,8 +333,14 @@ class GatewayClient(_Closing):
     async def reset_bootstrap(self, reason: str, *, epoch: int, force: bool = False) -> Revision:
         return await asyncio.to_thread(self._client.reset_bootstrap, reason, epoch=epoch, force=force)
 
+    async def fail(self, error: Optional[BaseException]) -> None:
+        await _complete(lambda: self._client.fail(error))
+
     async def close(self) -> None:
         await _complete(self._client.close)
+
+    async def __aexit__(self, _type: object, error: Optional[BaseException], _traceback: object) -> None:
+        await self.fail(error)
 
 
 async def _run(wakeups: Wakeups, wait: Wait[T]) -> T:

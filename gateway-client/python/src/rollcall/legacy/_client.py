@@ -8,6 +8,7 @@ import time
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
 from .. import _arguments, _environment
+from .._calls import REMOVE_NODE
 from .._client import GatewayClient
 from .._credentials import NodeCredentials
 from .._enrollment import require_gateway
@@ -21,6 +22,7 @@ from .._session import EligibleSession
 from .._session_events import SessionListener
 from ..testing import _credentials_at
 from ..v1 import gateway_pb2 as pb
+from . import _crash
 from ._join import LegacyJoin
 from ._leader import LeaderReporter, id_of
 
@@ -46,6 +48,8 @@ class GRPCGatewayClient:
     Under the bootstrap policy ``when-empty``, a new client can start the next cluster (B4). Its registration waits up
     to ``timeout`` seconds for the grant or a ready peer. If it returns neither, repeat it, or call :meth:`shutdown`.
     A client that has bootstrapped or joined belongs to that cluster, so each run needs a new client.
+
+    If an exception ends the program, the node reports a failure when it unregisters, or else when the process exits.
     """
 
     def __init__(
@@ -276,6 +280,7 @@ class GRPCGatewayClient:
         if self._interval is not None:
             session._heartbeat_interval = self._interval
         self._session, self._reporter = session, reporter
+        _crash.report_at_exit(self._target, session)
         return session, reporter
 
     @property
@@ -371,10 +376,17 @@ class GRPCGatewayClient:
         }
 
     def remove_node(self, node_id: int) -> bool:
+        """A node that removes itself while an exception is in flight, as in a ``finally`` block, reports a failure."""
         if self.is_registered and node_id == self.node_id:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
             self.is_registered = False
+            if self._session is not None and (failure := _crash.current_failure()):
+                request = _crash.failure_request(self._session, failure)
+                reply = self._call_or_none(
+                    "Reporting the failure", lambda: self._get_client()._calls.call(REMOVE_NODE, request)
+                )
+                return reply is not None and reply.status == "removed"
         return bool(self._call_or_none("Removing the node", lambda: self._get_client().evict(node_id)))
 
     def unregister_node(self, node_id: Optional[int] = None) -> bool:

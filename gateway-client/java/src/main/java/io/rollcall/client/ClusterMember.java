@@ -3,6 +3,7 @@ package io.rollcall.client;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.concurrent.Waiter;
 import io.rollcall.client.internal.connection.ClientContext;
+import io.rollcall.client.internal.session.Crashes;
 import io.rollcall.client.internal.session.EpochRequester;
 import io.rollcall.client.internal.session.MemberReports;
 import io.rollcall.client.internal.session.MemberSession;
@@ -43,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  * its listener also receives {@link SessionListener#epochEnded}. To start again, leave the old cluster, close the
  * member and create a new one.
  *
- * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, {@link #retire} and
- * {@link #close} block. A listener may call {@code close}, but must not wait in the other blocking methods.
+ * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, {@link #retire},
+ * {@link #fail} and {@link #close} block. A listener may call {@code close}, but must not wait in the other blocking
+ * methods.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -174,8 +176,8 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Calls {@link #awaitStart()}, runs {@code starter} once on this thread, and calls {@link #reportReady(ClusterStart)}.
-     * The node may serve when this method returns. If a step throws, the member is closed, so that another node can
-     * take over the bootstrap immediately (B3).
+     * The node may serve when this method returns. If a step throws, {@link #fail} is called, so that another node
+     * can take over the bootstrap immediately (B3).
      *
      * @throws EpochEndedException if the node must discard the cluster that it has created or joined
      */
@@ -185,7 +187,7 @@ public final class ClusterMember implements AutoCloseable {
             starter.start(start);
             reportReady(start);
         } catch (Throwable e) {
-            close();
+            fail(e);
             throw e;
         }
     }
@@ -434,6 +436,19 @@ public final class ClusterMember implements AutoCloseable {
      */
     public void retire() {
         session.retire();
+        close();
+    }
+
+    /**
+     * Like {@link #close}, but the node stays listed as failed, so that its cluster is degraded or down (H2). Only the
+     * name of the exception's class is sent, because every node of the namespace can read it. As with {@code close},
+     * stop the node's server first, because a new cluster may start once all members have left (B4).
+     *
+     * <p>An {@link InterruptedException} is reported as an orderly stop. So is any exception if this thread is
+     * interrupted, or if the JVM is already shutting down.
+     */
+    public void fail(Throwable cause) {
+        session.fail(Crashes.describe(cause));
         close();
     }
 

@@ -14,6 +14,7 @@ import io.rollcall.client.internal.connection.Replies;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.session.Crashes;
 import io.rollcall.client.internal.session.RegisteredSession;
 import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.client.internal.watch.WatchLoop;
@@ -43,14 +44,16 @@ import org.jspecify.annotations.Nullable;
  * A client for a Rollcall gateway. The client acts as the node, operator or reader in its certificate.
  *
  * <pre>{@code
- * try (GatewayClient client = GatewayClient.builder()
- *                 .target("gateway.example:8090")
- *                 .credentials(NodeCredentials.fromDirectory(Path.of("/etc/node/rollcall")))
- *                 .build()) {
- *     ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000));
- *     member.start(start -> System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members()));
- *     member.awaitEnd();
- * }
+ * Thread.setDefaultUncaughtExceptionHandler(GatewayClient::exitWithFailure);
+ * GatewayClient client = GatewayClient.builder()
+ *         .target("gateway.example:8090")
+ *         .credentials(NodeCredentials.fromDirectory(Path.of("/etc/node/rollcall")))
+ *         .build();
+ * Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+ *
+ * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000));
+ * member.start(start -> System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members()));
+ * member.awaitEnd();
  * }</pre>
  *
  * <p>A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has
@@ -296,6 +299,28 @@ public final class GatewayClient implements AutoCloseable {
      */
     public Channel channel() {
         return new GatewayChannel(context);
+    }
+
+    /**
+     * A handler for uncaught exceptions, which prints the stack trace and makes the JVM exit with code 1. Every node
+     * that a shutdown hook then deregisters reports the exception, as with {@link ClusterMember#fail}. That includes
+     * the nodes of adapters. If the JVM is already shutting down, this method only prints the stack trace.
+     *
+     * <pre>{@code
+     * Thread.setDefaultUncaughtExceptionHandler(GatewayClient::exitWithFailure);
+     * }</pre>
+     *
+     * <p>Close the client or the adapter in a shutdown hook. A try-with-resources statement would close it before the
+     * handler runs, and so report an orderly stop.
+     */
+    public static void exitWithFailure(Thread thread, Throwable cause) {
+        Crashes.exit(thread, cause);
+    }
+
+    /** Like {@link #close}, but the open members and sessions report the exception; see {@link ClusterMember#fail}. */
+    public void fail(Throwable cause) {
+        context.setFailure(Crashes.describe(cause));
+        close();
     }
 
     /**

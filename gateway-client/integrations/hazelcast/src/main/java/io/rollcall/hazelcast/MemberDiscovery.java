@@ -105,6 +105,7 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     private void failStart(Throwable cause) {
         if (local().lifecycle().isRunning()) {
             getLogger().severe("Cannot start this member: " + cause.getMessage(), cause);
+            recordFailure(cause);
             local().lifecycle().terminate();
         }
     }

@@ -32,6 +32,7 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
     static final String CLIENT_PORT = "hazelcast.client-port";
 
     private volatile @Nullable GatewayClient gateway;
+    private volatile @Nullable Throwable failure;
 
     @SuppressWarnings("rawtypes") // Hazelcast's constructor uses the raw type.
     RollcallDiscoveryStrategy(ILogger logger, Map<String, Comparable> properties) {
@@ -47,9 +48,17 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
         return client;
     }
 
+    /** Makes {@link #destroy} report the exception (H2). */
+    void recordFailure(Throwable cause) {
+        failure = cause;
+    }
+
     @Override
     public void destroy() {
-        Optional.ofNullable(gateway).ifPresent(GatewayClient::close);
+        GatewayClient client = gateway;
+        if (client != null) {
+            Optional.ofNullable(failure).ifPresentOrElse(client::fail, client::close);
+        }
     }
 
     /** Includes suspected members, because a member that has lost the gateway may still be reachable. */

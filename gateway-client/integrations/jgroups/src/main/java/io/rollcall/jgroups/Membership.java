@@ -11,6 +11,7 @@ import io.rollcall.client.SessionListener;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jgroups.JChannel;
 import org.jgroups.logging.Log;
@@ -32,6 +33,8 @@ final class Membership implements AutoCloseable {
 
     /** Written only while holding the lock of {@code this}. */
     private volatile boolean isConnected;
+
+    private volatile @Nullable Throwable connectFailure;
 
     Membership(GatewayClientBuilder builder, IpAddress address, JChannel channel, boolean exitJvm, Log log) {
         this.channel = channel;
@@ -90,6 +93,7 @@ final class Membership implements AutoCloseable {
                         "the session of node " + member.nodeId() + " has ended with state " + member.state());
             }
             isConnected = true;
+            connectFailure = null;
         }
     }
 
@@ -132,6 +136,13 @@ final class Membership implements AutoCloseable {
         }
     }
 
+    /** Makes {@link #close} report the exception if it has prevented the channel from connecting (H2). */
+    void recordFailure(Throwable cause) {
+        if (!isConnected) {
+            connectFailure = cause;
+        }
+    }
+
     /** A connected member stays registered, because its channel keeps running. */
     void closeUnlessConnected() {
         if (!isConnected) {
@@ -144,6 +155,6 @@ final class Membership implements AutoCloseable {
         synchronized (this) {
             isConnected = false;
         }
-        client.close();
+        Optional.ofNullable(connectFailure).ifPresentOrElse(client::fail, client::close);
     }
 }

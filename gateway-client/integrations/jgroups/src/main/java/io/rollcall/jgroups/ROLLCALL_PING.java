@@ -170,8 +170,11 @@ public final class ROLLCALL_PING extends Discovery {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while connecting to the cluster " + cluster_name, e);
-        } catch (Error e) { // JChannel.connect stops the stack only after an Exception.
-            Optional.ofNullable(membership).ifPresent(Membership::closeUnlessConnected);
+        } catch (RuntimeException | Error e) {
+            Optional.ofNullable(membership).ifPresent(current -> current.recordFailure(e));
+            if (e instanceof Error) { // JChannel.connect stops the stack only after an Exception.
+                Optional.ofNullable(membership).ifPresent(Membership::closeUnlessConnected);
+            }
             throw e;
         }
     }

@@ -6,6 +6,8 @@ import io.rollcall.client.ClusterMember;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.ConfigurationException;
@@ -18,6 +20,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
+import org.jspecify.annotations.Nullable;
 
 /** Ties the node's session at the gateway to the life cycle of its actor system, so that each ends with the other. */
 final class Membership implements Extension {
@@ -27,6 +30,9 @@ final class Membership implements Extension {
     private final LoggingAdapter log;
     private final CompletableFuture<Done> ready = new CompletableFuture<>();
     private final CompletableFuture<Done> left = new CompletableFuture<>();
+
+    /** Why this extension has shut down the actor system, or null if it has not. The deregistration reports it (H2). */
+    private volatile @Nullable Throwable failure;
 
     /** The reason that {@link CoordinatedShutdown} logs. The file reference.conf refers to this class by name. */
     private enum RollcallReason implements CoordinatedShutdown.Reason {
@@ -105,7 +111,7 @@ final class Membership implements Extension {
     private void closeAfterLeaving(GatewayClient client) {
         CompletionStage<Done> closed = left.thenApplyAsync(
                 done -> {
-                    client.close();
+                    Optional.ofNullable(failure).ifPresentOrElse(client::fail, client::close);
                     ready.completeExceptionally(new IllegalStateException("the node stopped before it was ready"));
                     return done;
                 },
@@ -136,6 +142,7 @@ final class Membership implements Extension {
                 return;
             }
             log.error("Shutting down the actor system, because {}", cause.getMessage());
+            failure = Objects.requireNonNullElse(cause.getCause(), cause);
             shutdown.runAll(RollcallReason.ROLLCALL_MEMBERSHIP_ENDED);
         }
         ready.completeExceptionally(cause);

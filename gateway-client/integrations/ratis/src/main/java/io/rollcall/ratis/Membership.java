@@ -23,6 +23,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ final class Membership implements Closeable {
 
     private ClusterMember member;
     private boolean isReady;
+    private @Nullable Throwable failure;
     private Admissions admissions = new Admissions();
     private volatile LocalServer server;
     private volatile boolean isGatewayDown;
@@ -75,7 +77,7 @@ final class Membership implements Closeable {
             storage.remember(nodes());
             this.server = startServer();
         } catch (Throwable e) {
-            member.close();
+            member.fail(e);
             throw e;
         }
     }
@@ -268,6 +270,11 @@ final class Membership implements Closeable {
         return RaftGroup.valueOf(groupId, peers);
     }
 
+    /** Makes {@link #close} report the exception, after the server has stopped (H2). */
+    void recordFailure(Throwable cause) {
+        failure = cause;
+    }
+
     @Override
     public void close() throws IOException {
         try {
@@ -275,6 +282,8 @@ final class Membership implements Closeable {
         } finally {
             if (isReady && server.isRemoved()) {
                 member.retire();
+            } else if (failure != null) {
+                member.fail(failure);
             } else {
                 member.close();
             }

@@ -6,6 +6,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeList;
 import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.credentials.PeerTlsSetting;
+import io.rollcall.client.internal.session.Crashes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisMember implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(RatisMember.class);
+    private static final long MAX_SHUTDOWN_SECONDS = 30;
 
     private final Closeable storageLock;
     private final GatewayClient gateway;
@@ -112,6 +114,9 @@ public final class RatisMember implements Closeable {
                     membership.awaitReady();
                     return membership;
                 } catch (Throwable e) {
+                    if (!(e instanceof EpochEndedException)) {
+                        membership.recordFailure(e);
+                    }
                     membership.close();
                     throw e;
                 }
@@ -129,14 +134,23 @@ public final class RatisMember implements Closeable {
         try (storageLock;
                 gateway;
                 membership) {
-            do {
-                membership.maintain();
-            } while (!closing.await(Membership.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+            maintainUntilClosed();
         } catch (Throwable e) { // A member that no longer reports or admits must not keep running unnoticed.
             log.error("The Ratis server has stopped, and its storage is kept: {}", e.getMessage(), e);
             stopped.completeExceptionally(e);
         }
         stopped.complete(null);
+    }
+
+    private void maintainUntilClosed() throws IOException, InterruptedException {
+        try {
+            do {
+                membership.maintain();
+            } while (!closing.await(Membership.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (Throwable e) {
+            membership.recordFailure(e);
+            throw e;
+        }
     }
 
     /**
@@ -197,10 +211,15 @@ public final class RatisMember implements Closeable {
         return stopped.copy();
     }
 
-    /** Stops the server and deregisters the node, and waits for both. The peer remains in the group's configuration. */
+    /**
+     * Stops the server and deregisters the node, and waits for both. The peer remains in the group's configuration.
+     * In a shutdown hook, this method waits for at most 30 seconds.
+     */
     @Override
     public void close() {
         closing.countDown();
-        stopped.exceptionally(alreadyLogged -> null).join();
+        CompletableFuture<Void> done = stopped.exceptionally(alreadyLogged -> null);
+        // If Ratis cannot bind its port after a restart, it calls System.exit on the thread that completes the future.
+        (Crashes.isShuttingDown() ? done.completeOnTimeout(null, MAX_SHUTDOWN_SECONDS, TimeUnit.SECONDS) : done).join();
     }
 }

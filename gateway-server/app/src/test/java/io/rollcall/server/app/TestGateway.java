@@ -113,7 +113,8 @@ public final class TestGateway implements AutoCloseable {
                     .lastHour()
                     .sample(
                             name -> Optional.of(new ClusterHealth(
-                                    gateway.nodes.registry().of(name).state(), true)),
+                                    gateway.nodes.registry().of(name).state(),
+ true, gateway.nodes.registry().clock().instant())),
                             name -> 100,
                             name -> 4_100,
                             () -> 1_700);

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
  * @param software see {@link NodeDetails#software}
  * @param failure the node's own text if the kind is {@code FAILED}, and otherwise empty
+ * @param crashes how often the node has failed or stopped responding while it was ready, since it last ran stably
  */
 public record Departure(
         Kind kind,
@@ -23,25 +25,33 @@ public record Departure(
         boolean hasDisk,
         String address,
         String software,
-        String failure) {
+        String failure,
+        int crashes) {
 
-    /** A server that fails again within this time after its start is in a restart loop. */
+    /** If a node crashes again within this time after its start, its previous fault continues. */
     private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
+
+    /** After this many crashes, a node is a fault even while it is ready. */
+    private static final int CRASHES_PER_RESTART_LOOP = 5;
 
     private static final int OVERHEAD_BYTES = 200;
 
     /** The names of the constants are stored. */
     public enum Kind {
-        /** The node deregistered, or was evicted or replaced. */
+        /** The node deregistered, or was evicted. */
         STOPPED,
-        /** The node's lease expired. */
+        /** The node's lease expired, or the node started again without having deregistered. */
         SILENT,
         /** The node reported a failure. */
         FAILED,
         /** The member stopped because a reset had ended its epoch. */
         RESET,
         /** The node has left permanently. */
-        RETIRED
+        RETIRED;
+
+        private boolean isCrash() {
+            return this == SILENT || this == FAILED;
+        }
     }
 
     /** Returns the record for a session that ends now, or null if the cluster's health cannot depend on it. */
@@ -51,7 +61,7 @@ public record Departure(
         NodeDetails details = node.details();
         if (kind == Kind.STOPPED && node.role().isMember() && !isMember && bootstrap.isOpen()) {
             return new Departure(
-                    Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), details.software(), "");
+                    Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), details.software(), "", 0);
         }
         boolean isServing = isServing(node);
         Optional<Departure> previous = state.endedSessions().departureOf(node.id());
@@ -64,25 +74,46 @@ public record Departure(
             // A member that finishes after others have failed shows that those failures did not stop the cluster.
             boolean hasOutlivedOthers = isMember && isServing && state.failed() + state.suspected() > 0;
             return hasOutlivedOthers
-                    ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", "", "")
+                    ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", "", "", 0)
                     : previous.filter(it -> it.kind == Kind.RETIRED).orElse(null);
         }
-        boolean isRestartLoop = kind == Kind.FAILED
+        boolean isRepeatedCrash = kind.isCrash()
                 && previous.filter(it -> it.isFailureBefore(node)).isPresent()
                 && node.joinedAt().plus(MIN_STABLE_RUN).isAfter(now);
         Instant since = isServing ? now : node.statusSince();
-        if (isStillMissing || isRestartLoop) {
+        if (isStillMissing || isRepeatedCrash) {
             since = previous.orElseThrow().since;
         }
+        // A node that never becomes ready has one continuous fault, which must end as soon as it is repaired.
+        boolean wasReady = !node.role().isJoining() && !node.role().isUnready();
+        int crashes = (isRepeatedCrash ? previous.orElseThrow().crashes : 0) + (kind.isCrash() && wasReady ? 1 : 0);
         return new Departure(
-                kind, bootstrap.epoch(), since, now, hasDisk, details.address(), details.software(), failure);
+                kind, bootstrap.epoch(), since, now, hasDisk, details.address(), details.software(), failure, crashes);
+    }
+
+    /** Returns the record for a session whose node continues with another one, or null if the health needs none. */
+    static @Nullable Departure ofInterruption(NamespaceState state, Node node, SessionEnd.Reason reason, Instant now) {
+        // A running process replaces its own session only in a new epoch (B5), so this process has been killed.
+        if (reason == SessionEnd.Reason.REPLACED
+                && node.epoch() == state.bootstrap().epoch()) {
+            return of(state, node, Kind.SILENT, "", now);
+        }
+        Departure stop = of(state, node, Kind.STOPPED, "", now);
+        if (stop != null && stop.hasDisk) {
+            return stop;
+        }
+        // A node that has waited for the next epoch is still recovering from its crash.
+        return state.endedSessions()
+                .departureOf(node.id())
+                .filter(last -> node.role().isJoining() && !last.hasDisk && last.isFailureBefore(node))
+                .orElse(null);
     }
 
     /** Returns the record for a session that a recovery ends now (S4). */
     static Departure ofRecovery(Node node, long newEpoch, Instant now) {
         Instant since = isServing(node) ? now : node.statusSince();
         NodeDetails details = node.details();
-        return new Departure(Kind.STOPPED, newEpoch, since, now, true, details.address(), details.software(), "");
+        return new Departure(Kind.STOPPED, newEpoch, since, now, true, details.address(), details.software(), "", 0);
     }
 
     private static boolean isServing(Node node) {
@@ -97,16 +128,28 @@ public record Departure(
         return (hasDisk || (kind == Kind.RESET && bootstrap.isOpen())) && epoch == bootstrap.epoch();
     }
 
-    /** Returns whether the node's session is the restart after this failure, rather than a later use of its ID. */
+    /** Returns whether the node's session is the restart after this crash, rather than a later use of its ID. */
     public boolean isFailureBefore(Node node) {
-        return kind == Kind.FAILED
+        return kind.isCrash()
                 && (!hasDisk || epoch == node.epoch())
                 && endedAt.plus(MIN_STABLE_RUN).isAfter(node.joinedAt());
     }
 
+    /**
+     * Returns until when the node's present session counts as part of a restart loop, or empty if there is no loop. The
+     * session must last twice the average time between the crashes, so that a short burst is soon forgotten.
+     */
+    public Optional<Instant> restartLoopEnd(Node node) {
+        if (crashes < CRASHES_PER_RESTART_LOOP || !isFailureBefore(node)) {
+            return Optional.empty();
+        }
+        Duration period = Duration.between(since, endedAt).dividedBy(crashes - 1);
+        return Optional.of(node.joinedAt().plus(Comparators.min(period.multipliedBy(2), MIN_STABLE_RUN)));
+    }
+
     /** Returns the record of a stopped member whose cluster forms again in a new epoch (S4). */
     Departure recoveringIn(long newEpoch) {
-        return new Departure(Kind.STOPPED, newEpoch, since, endedAt, true, address, software, "");
+        return new Departure(Kind.STOPPED, newEpoch, since, endedAt, true, address, software, "", 0);
     }
 
     int estimatedBytes() {

@@ -179,8 +179,7 @@ public final class Draft {
 
     /** Ends a session whose node continues with another one. */
     private Optional<SessionEnd> interrupt(Node node, SessionEnd.Reason reason, Instant now) {
-        Departure departure = Departure.of(state, node, Departure.Kind.STOPPED, "", now);
-        return end(node, reason, false, departure != null && departure.hasDisk() ? departure : null);
+        return end(node, reason, false, Departure.ofInterruption(state, node, reason, now));
     }
 
     private Optional<SessionEnd> end(

@@ -456,6 +456,11 @@ public final class Registry implements AutoCloseable {
         return store.freshness();
     }
 
+    /** Returns the wall clock from which the times in the state are taken. */
+    public Clock clock() {
+        return clock;
+    }
+
     /** Returns the store's health, which indicates whether changes can currently be made durable. */
     public StoreHealth storeHealth() {
         return writer.health();

@@ -116,6 +116,15 @@ class ClusterHealthTest {
             etcd 3, reset 1, stop 1 2 3, join 1                     | forming 0/1  |
             etcd 3, reset 1, stop 1 2 3, force 1                    | down 0/3     | stopped
             etcd 3, reset 1, stop 1 2 3, remove 1 2 3               | empty 0/0    |
+            memory 3, crash 3                                       | degraded 2/3 | server_failed
+            memory 3, join 3                                        | degraded 2/3 | rejoining
+            memory 3, expire 3, join 3                              | degraded 2/3 | rejoining
+            memory 3, expire 3, wait 900, join 3                    | forming 2/3  |
+            memory 3, join 3, ready 3                               | healthy 3/3  |
+            memory 3, join 3, stop 3                                | healthy 2/2  |
+            memory 3, crash 3, stop 1 2                             | down 0/1     | server_failed
+            memory 1, crash 1, join 1                               | down 0/1     | no_ready_member
+            memory 1, join 1                                        | down 0/1     | no_ready_member
             legacy 1                                                | healthy 1/1  |
             legacy 1 2, expire 1, forget 1                          | healthy 1/1  |
             service 1 2, crash 1                                    | degraded 1/2 | server_failed
@@ -133,7 +142,7 @@ class ClusterHealthTest {
         assertThat(cluster.nodes()).hasSize(cluster.total());
         assertThat(issues()).allSatisfy(issue -> assertThat(issue.remedy())
                 .doesNotContain("reset", "evict", "recover", "revoke", "remove"));
-        assertThat(new ClusterHealth(alpha.state(), false).health()).isEqualTo(Health.UNKNOWN);
+        assertThat(new ClusterHealth(alpha.state(), false, alpha.now).health()).isEqualTo(Health.UNKNOWN);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -219,7 +228,7 @@ class ClusterHealthTest {
 
         NamespaceState state = alpha.decide(new RecoverCluster(NodeId.of(2), 99, 1, 2, alpha.now));
 
-        assertThat(new ClusterHealth(state, true).expected()).isEqualTo(4);
+        assertThat(new ClusterHealth(state, true, alpha.now).expected()).isEqualTo(4);
     }
 
     @Test
@@ -232,6 +241,62 @@ class ClusterHealthTest {
         assertThat(play("join 3, ready 3, wait 900, crash 3").since()).contains(alpha.now);
         assertThat(play("join 3, ready 3, stop 2").since()).contains(alpha.now);
         assertThat(play("join 2, ready 2, wait 900, unready 2").since()).contains(alpha.now);
+    }
+
+    @ParameterizedTest(name = "{0}, then {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            memory 3    | join 3, ready 3
+            memory 3    | suspect 3, join 3, ready 3
+            memory 3    | expire 3, join 3, ready 3
+            memory 3    | crash 3, join 3, ready 3
+            memory 3    | join 3, join 3, ready 3
+            ratis 3     | join 3, ready 3
+            ratis 3     | suspect 3, join 3, ready 3
+            etcd 3      | crash 3, join 3, ready 3
+            service 1 3 | service 3
+            """)
+    void h2_aNodeThatCrashes16TimesIn18Minutes_isOneFault_evenWhileItIsReady(String cluster, String restart) {
+        play(cluster + ", wait 900");
+        Instant start = alpha.now;
+        for (int crashes = 1; crashes <= 16; crashes++) {
+            play(restart);
+            ClusterHealth health = play("wait 63");
+
+            assertThat(health.health()).as("after %d", crashes).isEqualTo(crashes < 5 ? Health.HEALTHY : Health.DEGRADED);
+            if (crashes >= 5) {
+                assertThat(health.since()).contains(start.plusSeconds(1));
+                assertThat(issues()).extracting(Issue::summary).containsExactly("node 3 is in a restart loop");
+            }
+        }
+        assertThat(play("wait 80").health()).isEqualTo(Health.HEALTHY);
+    }
+
+    @ParameterizedTest(name = "16 times {0}, then {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            stop 3, join 3, ready 3, wait 60 | wait 1
+            join 3, ready 3, wait 600        | join 3, ready 3
+            join 3, wait 60, crash 3         | join 3, ready 3
+            join 3, ready 3, wait 60         | stop 3, join 3, ready 3
+            join 3, ready 3                  | wait 5
+            """)
+    void h2_orderlyRestarts_rareCrashes_andARepairedLoop_areNoFault(String repeated, String end) {
+        ClusterHealth cluster = play("ratis 3" + (", " + repeated).repeat(16) + ", " + end);
+
+        assertThat(cluster.health()).isEqualTo(Health.HEALTHY);
+    }
+
+    @Test
+    void h2_aMemberThatIsKilledBeforeItIsReady_isOneFault() {
+        Instant first = play("memory 3, join 3").since().orElseThrow();
+
+        assertThat(play("wait 60" + ", join 3, wait 60".repeat(16)).since()).contains(first);
+    }
+
+    @Test
+    void h2_aRestartLoop_survivesTheWaitsForNewEpochs() {
+        play("memory 1" + ", wait 60, join 1, reset 1, join 1, ready 1".repeat(5));
+
+        assertThat(issues()).extracting(Issue::cause).containsExactly("restart_loop");
     }
 
     @Test
@@ -336,7 +401,7 @@ class ClusterHealthTest {
     }
 
     private List<Issue> issues(BootstrapPolicy policy, Instant lastSeen, Instant now) {
-        ClusterHealth cluster = new ClusterHealth(alpha.state(), true);
+        ClusterHealth cluster = new ClusterHealth(alpha.state(), true, alpha.now);
         return new ClusterIssues(new NamespaceName("alpha"), cluster, policy, node -> lastSeen, now).find(Set.of());
     }
 
@@ -345,7 +410,7 @@ class ClusterHealthTest {
             List<String> words = Splitter.on(' ').splitToList(step);
             words.stream().skip(1).forEach(number -> apply(words.get(0), Integer.parseInt(number)));
         }
-        return new ClusterHealth(alpha.state(), true);
+        return new ClusterHealth(alpha.state(), true, alpha.now);
     }
 
     private void apply(String verb, int node) {

@@ -147,7 +147,7 @@ class RunsTest {
     }
 
     private ClusterHealth health() {
-        return new ClusterHealth(alpha.state(), true);
+        return new ClusterHealth(alpha.state(), true, alpha.now);
     }
 
     private List<Issue> issuesADayLater() {

@@ -153,6 +153,12 @@ public final class ChildProcess implements AutoCloseable {
         return exitCode();
     }
 
+    /** Sends SIGINT like Ctrl-C, waits until the process exits, and returns its exit code. */
+    public int interrupt() throws IOException, InterruptedException {
+        signal("-INT");
+        return exitCode();
+    }
+
     /** Pauses the process (SIGSTOP) until {@link #resume} is called. */
     public void pause() throws IOException, InterruptedException {
         signal("-STOP");

@@ -201,6 +201,6 @@ class LastHourTest {
     }
 
     private static Function<NamespaceName, Optional<ClusterHealth>> health(NamespaceState state) {
-        return namespace -> Optional.of(new ClusterHealth(state, true));
+        return namespace -> Optional.of(new ClusterHealth(state, true, Instant.EPOCH));
     }
 }

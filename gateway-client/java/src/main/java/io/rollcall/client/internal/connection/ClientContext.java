@@ -10,6 +10,7 @@ public final class ClientContext {
     private final RetryingCalls calls;
     private final SpiffeId identity;
     private final List<NodeSession> sessions = new CopyOnWriteArrayList<>();
+    private volatile String failure = "";
 
     public ClientContext(RetryingCalls calls, SpiffeId identity) {
         this.calls = calls;
@@ -34,6 +35,15 @@ public final class ClientContext {
     public void closeWithClient(NodeSession session) {
         sessions.removeIf(earlier -> earlier.state().isTerminal());
         sessions.add(session);
+    }
+
+    /** Returns the failure that the client's sessions report when they deregister, or an empty string (H2). */
+    public String failure() {
+        return failure;
+    }
+
+    public void setFailure(String failure) {
+        this.failure = failure;
     }
 
     public void closeSessions() {

@@ -62,6 +62,7 @@ public final class SessionLoop {
     private static final Duration MIN_DEADLINE = Duration.ofSeconds(1);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
 
+    private final ClientContext client;
     private final RetryingCalls calls;
     private final int nodeId;
     private final SessionOptions options;
@@ -108,6 +109,7 @@ public final class SessionLoop {
             SessionListener listener,
             SessionScheduler scheduler,
             RandomGenerator random) {
+        this.client = client;
         this.calls = client.calls();
         this.nodeId = client.requireNodeId();
         this.options = options;
@@ -569,6 +571,9 @@ public final class SessionLoop {
 
     /** Like {@link #closeAndLeave()}, with a request whose fields state why the node leaves. */
     void closeAndLeave(RemoveNodeRequest.Builder removal) {
+        if (!removal.getRetire() && removal.getFailure().isEmpty()) {
+            removal.setFailure(client.failure().isEmpty() ? Crashes.uncaught() : client.failure());
+        }
         if (close()) {
             long current = incarnation;
             Registration latest = registration;

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,12 @@ public final class ClusterHealth {
     /** The awaited nodes that are leader-eligible. */
     private final List<NodeHealth> awaitedEligible = new ArrayList<>();
 
+    /** The latest crash of each node that has started again, but has not run stably yet. By node ID. */
+    private final SortedMap<Integer, Departure> restartLoops = new TreeMap<>();
+
+    /** When the first restart loop ends, which changes the health of the same snapshot. */
+    private Instant validUntil = Instant.MAX;
+
     private final long readyMembers;
     private final Health health;
     private final Optional<Instant> since;
@@ -68,15 +75,16 @@ public final class ClusterHealth {
         NamespaceState state = namespace.state();
         LastResult last = namespace.runtime().get(LastResult.class, LastResult::new);
         ClusterHealth result = last.result.get();
-        if (result == null || result.state != state || result.isCurrent != isCurrent) {
-            result = new ClusterHealth(state, isCurrent);
+        Instant now = registry.clock().instant();
+        if (result == null || result.state != state || result.isCurrent != isCurrent || !now.isBefore(result.validUntil)) {
+            result = new ClusterHealth(state, isCurrent, now);
             last.result = new SoftReference<>(result);
         }
         return result;
     }
 
     /** Scans the nodes and the ended sessions. The health is unknown unless the snapshot {@code isCurrent}. */
-    public ClusterHealth(NamespaceState state, boolean isCurrent) {
+    public ClusterHealth(NamespaceState state, boolean isCurrent, Instant now) {
         this.state = state;
         this.isCurrent = isCurrent;
         readyMembers = state.activeMembers().count();
@@ -87,6 +95,7 @@ public final class ClusterHealth {
         Instant lastRetirement = addMissingMembers();
         boolean hasMissingDisk = !awaitedEligible.isEmpty();
         state.nodes().values().forEach(this::addListed);
+        state.liveNodes().forEach(node -> addRestartLoop(node, now));
         if (readyMembers == 0 && !hasMissingDisk && hasFinishedAt(lastRetirement)) {
             awaitedEligible.clear();
         }
@@ -136,6 +145,17 @@ public final class ClusterHealth {
         }
     }
 
+    /** A node that is ready between its crashes would otherwise look healthy at almost every scrape. */
+    private void addRestartLoop(Node node, Instant now) {
+        Optional<Departure> last = state.endedSessions().departureOf(node.id());
+        last.flatMap(departure -> departure.restartLoopEnd(node))
+                .filter(end -> now.isBefore(end) && !node.role().isJoining())
+                .ifPresent(end -> {
+                    restartLoops.put(node.id().value(), last.orElseThrow());
+                    validUntil = Comparators.min(validUntil, end);
+                });
+    }
+
     /** A member with a disk registers as joining whenever it restarts. */
     private boolean hasBeenMember(NodeId id) {
         return state.node(id).filter(node -> node.role().isMember()).isPresent()
@@ -175,6 +195,7 @@ public final class ClusterHealth {
                 .filter(node -> node.reason().isFault())
                 .map(NodeHealth::since)
                 .forEach(times);
+        restartLoops.values().stream().map(Departure::since).forEach(times);
         Optional.ofNullable(state.leader().conflict())
                 .map(LeaderConflict::since)
                 .ifPresent(times);
@@ -309,6 +330,11 @@ public final class ClusterHealth {
     /** Returns the expected nodes that are not ready, ordered by ID. */
     Stream<NodeHealth> awaited() {
         return awaited.stream();
+    }
+
+    /** Returns the latest crash of each node in a restart loop, by node ID. A joining node has its own reason. */
+    SortedMap<Integer, Departure> restartLoops() {
+        return restartLoops;
     }
 
     /** Returns the nodes that wait for the end of the current run, ordered by ID (B10). */

@@ -3,6 +3,7 @@ package io.rollcall.server.registry.health;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -82,6 +83,9 @@ public record ClusterIssues(
         boolean isUnexplained = cluster.awaitedMembers().findAny().isEmpty() || (isElectionOverdue && !lacksMajority);
         if (cluster.isLeaderMissing() && isUnexplained && !cluster.hasSilentMember()) {
             issues.add(ofMissingLeader());
+        }
+        if (!cluster.restartLoops().isEmpty()) {
+            issues.add(ofRestartLoops());
         }
         DuplicateAddresses.find(cluster.state()).ifPresent(issues::add);
         return issues;
@@ -249,6 +253,22 @@ public record ClusterIssues(
                 "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
                 "compare the logs of both nodes; two clusters may have formed, or a node may have lost its Raft state and voted twice;"
                         + " once that is corrected, the conflict ends with the next term, or when you clear the leader");
+    }
+
+    private Issue ofRestartLoops() {
+        List<Integer> ids = List.copyOf(cluster.restartLoops().keySet());
+        Departure first = Collections.min(cluster.restartLoops().values(), Comparator.comparing(Departure::since));
+        return new Issue(
+                severity(),
+                "restart_loop",
+                Issue.naming(ids) + (ids.size() == 1 ? " is" : " are") + " in a restart loop",
+                first.since(),
+                "the cluster has fewer nodes than it should during each restart",
+                "find out on the machine why the process exits or is killed, for example for lack of memory;"
+                        + " if it keeps running, check its connection to the gateway",
+                "",
+                ids,
+                first.failure());
     }
 
     private Issue ofMissingLeader() {

@@ -52,6 +52,10 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         boolean isFault() {
             return compareTo(SERVER_FAILED) >= 0;
         }
+
+        private boolean awaitsOtherNodes() {
+            return this == WAITING_FOR_THE_BOOTSTRAP || this == WAITING_FOR_ANOTHER_RUN || this == NO_READY_MEMBER;
+        }
     }
 
     static NodeState stateOf(Node node, NamespaceState namespace) {
@@ -92,6 +96,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
                 it -> node.role().isJoining() && (it.isFailureBefore(node) || it.isMissingFrom(namespace.bootstrap())));
         SupervisorStatus status = SupervisorStatus.of(node.details().metadata());
         String message = status.message();
+        Reason step = stepOf(node, namespace, hasReadyMember);
         Reason reason;
         if (node.status() != NodeStatus.ACTIVE) {
             reason = Reason.NO_HEARTBEATS;
@@ -100,15 +105,19 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             reason = Reason.CANNOT_START;
         } else if (state == NodeState.UNREADY) {
             reason = Reason.CANNOT_SERVE;
-        } else if (unresolved.isEmpty()) {
-            reason = stepOf(node, namespace, hasReadyMember);
-        } else if (message.isEmpty() && unresolved.get().isFailureBefore(node)) {
+        } else if (unresolved.isEmpty()
+                || (step.awaitsOtherNodes() && !namespace.bootstrap().hasDisks())) {
+            reason = step; // Another restart would not end such a wait, so it matters more than an earlier crash.
+        } else if (message.isEmpty()
+                && unresolved.get().kind() == Departure.Kind.FAILED
+                && unresolved.get().isFailureBefore(node)) {
             reason = Reason.SERVER_FAILED; // The reason stays the same throughout a restart loop.
             message = unresolved.get().failure();
         } else {
             reason = Reason.REJOINING;
         }
-        Instant since = unresolved.map(Departure::since).orElse(node.statusSince());
+        Instant since =
+                unresolved.filter(it -> reason.isFault()).map(Departure::since).orElse(node.statusSince());
         return new NodeHealth(
                 node.id().value(), state, reason, since, node.details().address(), message);
     }

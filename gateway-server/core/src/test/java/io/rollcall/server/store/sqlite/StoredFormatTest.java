@@ -116,14 +116,14 @@ class StoredFormatTest {
     void h1_eachKindOfDeparture_roundTrips() throws IOException {
         for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RESET", "RETIRED")) {
             Departure departure = new Departure(
-                    Departure.Kind.valueOf(kind), 2, AT, Instant.EPOCH, true, "10.0.0.7:5000", "etcd", "status 1");
+                    Departure.Kind.valueOf(kind), 2, AT, Instant.EPOCH, true, "10.0.0.7:5000", "etcd", "status 1", 2);
             SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure, true);
             String text =
                     "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REMOVED\",\"departure\":{\"kind\":\""
                             + kind
                             + "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\","
                             + "\"endedAt\":\"1970-01-01T00:00:00Z\",\"hasDisk\":true,"
-                            + "\"address\":\"10.0.0.7:5000\",\"software\":\"etcd\",\"failure\":\"status 1\"},\"hasBeenMember\":true}";
+                            + "\"address\":\"10.0.0.7:5000\",\"software\":\"etcd\",\"failure\":\"status 1\",\"crashes\":2},\"hasBeenMember\":true}";
             assertRoundTrip(Row.ENDED, new SessionEnd[] {end}, "[" + text + "]");
             assertEntryRoundTrip(
                     new Change.NodeRemoved(9, NodeId.of(7), Optional.of(end)),

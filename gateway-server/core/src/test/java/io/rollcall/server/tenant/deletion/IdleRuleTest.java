@@ -146,7 +146,7 @@ class IdleRuleTest {
     }
 
     private Observation observation() {
-        return new Observation(new ClusterHealth(alpha.state(), isCurrent), List.copyOf(certificates.values()), now);
+        return new Observation(new ClusterHealth(alpha.state(), isCurrent, now), List.copyOf(certificates.values()), now);
     }
 
     private void observeAfter(Duration gap) {

@@ -1,0 +1,62 @@
+package io.rollcall.client.internal.session;
+
+import io.rollcall.text.Printable;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Decides whether an exception is a failure, and remembers the one that ends this process (H2). Thread-safe.
+ *
+ * <p>A failure changes what a deregistration reports, but never when it is sent. No waiting node probes a member that
+ * has deregistered (B4), and only the program or its adapter can know when the member's server has stopped.
+ */
+public final class Crashes {
+    private static final AtomicReference<String> UNCAUGHT = new AtomicReference<>("");
+
+    private Crashes() {}
+
+    /** Returns the failure to report, or an empty string if the exception only results from a request to stop. */
+    public static String describe(Throwable cause) {
+        boolean isInterrupted =
+                cause instanceof InterruptedException || Thread.currentThread().isInterrupted();
+        return isInterrupted || isShuttingDown() ? "" : typeOf(cause);
+    }
+
+    /** The message is omitted, because it can contain secrets, and every node of the namespace can read the result. */
+    private static String typeOf(Throwable cause) {
+        return Printable.line(cause.getClass().getName(), Printable.MAX_MESSAGE_LENGTH);
+    }
+
+    /** Returns the failure with which the JVM is exiting, or an empty string. */
+    static String uncaught() {
+        return UNCAUGHT.get();
+    }
+
+    /** See {@link io.rollcall.client.GatewayClient#exitWithFailure}. */
+    public static void exit(Thread thread, Throwable cause) {
+        // After SIGTERM, the shutdown hooks close what other threads still use, which makes those threads throw.
+        boolean isFirst = !isShuttingDown() && UNCAUGHT.compareAndSet("", typeOf(cause));
+        // The program may have no logging provider, so print what the JVM would have printed.
+        System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+        cause.printStackTrace(System.err);
+        if (isFirst) {
+            // System.exit never returns, and a shutdown hook may wait for the current thread to terminate.
+            Thread exit = new Thread(() -> System.exit(1), "rollcall-exit");
+            exit.setDaemon(false);
+            try {
+                exit.start();
+            } catch (OutOfMemoryError e) {
+                System.exit(1);
+            }
+        }
+    }
+
+    /** Returns whether the JVM has begun to run its shutdown hooks. */
+    public static boolean isShuttingDown() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        } catch (IllegalStateException e) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.rollcall.systemtests.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Splitter;
+import io.rollcall.client.internal.session.HealthCalls;
+import io.rollcall.systemtests.frameworks.Programs.Program;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GuideText;
+import io.rollcall.systemtests.harness.Prometheus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Ends a real process of every client and adapter in every way, and compares the results with the tables in the
+ * monitoring guide. Each process is the only node of its namespace.
+ */
+@Tag("e2e")
+class EndingsIT {
+    private static final String GUIDE = GuideText.section("monitoring.md", "When a program ends");
+
+    /** More processes that start at the same time would miss their heartbeats on two cores. */
+    private static final int CONCURRENT_PROCESSES = 3;
+
+    private final List<ManagedNamespace> namespaces = new CopyOnWriteArrayList<>();
+    private final AtomicInteger names = new AtomicInteger();
+    private Path dir;
+    private EnrollingGateway gateway;
+    private Programs programs;
+
+    /** @param outcome the first column of the guide's second table */
+    private record Cell(String row, Program program, Ending ending, String outcome) {}
+
+    @BeforeEach
+    void start(@TempDir Path temporary) throws IOException {
+        dir = temporary;
+        gateway = EnrollingGateway.start(GatewayBuilder.in(dir).options(GatewayBuilder.NO_RATE_LIMITS));
+        programs = new Programs(dir);
+    }
+
+    @AfterEach
+    void stop() {
+        namespaces.forEach(ManagedNamespace::close);
+        gateway.close();
+    }
+
+    /** The Python client's own tests have the corresponding cases. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Java, `join`", "Apache Ratis", "JGroups", "Hazelcast", "Apache Pekko"})
+    void h2_anUncaughtException_isReportedWithOnlyItsType(String row) throws Exception {
+        Program program = programs.prepare(row);
+
+        JsonNode cluster = summary(run(program, Ending.EXCEPTION));
+
+        assertThat(cluster.get("health").asText()).isEqualTo("down");
+        assertThat(cluster.at("/not_ready/0/message").asText()).isEqualTo(program.failure());
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(1200)
+    void h2_everyEndingOfEveryProgram_hasTheDocumentedStateHealthAndAlert() throws Exception {
+        List<Cell> cells = new ArrayList<>();
+        List<List<String>> table = table("Program");
+        for (List<String> row : table.subList(1, table.size())) {
+            Program program = programs.prepare(row.get(0));
+            for (Ending ending : Ending.values()) {
+                String outcome = row.get(table.get(0).indexOf(ending.heading));
+                if (!outcome.equals("-")) {
+                    cells.add(new Cell(row.get(0), program, ending, outcome));
+                }
+            }
+        }
+        List<ManagedNamespace> ended = runAll(cells);
+        gateway.gateway().elapse(ManagedNamespace.FAULT);
+        Map<String, List<String>> outcomes = table("Outcome").stream()
+                .collect(Collectors.toMap(row -> row.get(0), row -> row.subList(1, row.size())));
+
+        SoftAssertions softly = new SoftAssertions();
+        try (Prometheus prometheus = startPrometheus()) {
+            awaitAlert(prometheus, ended.get(cells.size() - 1), "RollcallClusterDown");
+            for (int i = 0; i < cells.size(); i++) {
+                Cell cell = cells.get(i);
+                JsonNode cluster = summary(ended.get(i));
+                JsonNode node = cluster.at("/not_ready/0");
+                List<String> observed = List.of(
+                        node.path("state").asText("offline"),
+                        node.path("reason").asText("-").replace('_', ' '),
+                        cluster.get("health").asText(),
+                        alerts(prometheus, ended.get(i)));
+                System.out.println("Observed: " + cell.row() + ", " + cell.ending() + ": " + observed);
+                softly.assertThat(observed).as("%s, %s", cell.row(), cell.ending()).isEqualTo(outcomes.get(cell.outcome()));
+                softly.assertThat(node.path("message").asText())
+                        .as("%s, %s", cell.row(), cell.ending())
+                        .isEqualTo(cell.outcome().equals("reported") ? cell.program().failure() : "");
+            }
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    @Tag("long")
+    void h2_aMemberThatIsKilled16TimesIn18Minutes_raisesAnAlert_evenWhileItIsReady() throws Exception {
+        Program program = programs.prepare("Python, `join`");
+        ManagedNamespace namespace = newNamespace(program);
+        for (int kills = 0; kills < 16; kills++) {
+            try (ChildProcess member = startServing(program, namespace)) {
+                gateway.gateway().clock().stepWallClock(Duration.ofSeconds(67));
+                member.kill();
+            }
+        }
+
+        try (ChildProcess member = startServing(program, namespace);
+                Prometheus prometheus = startPrometheus()) {
+            assertThat(summary(namespace).at("/issues/0/cause").asText()).isEqualTo("restart_loop");
+            awaitAlert(prometheus, namespace, "RollcallClusterDegraded");
+
+            gateway.gateway().clock().stepWallClock(Duration.ofMinutes(3));
+            assertThat(summary(namespace).get("health").asText()).isEqualTo("healthy");
+            assertThat(member.isAlive()).isTrue();
+        }
+    }
+
+    private List<ManagedNamespace> runAll(List<Cell> cells) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_PROCESSES);
+        try {
+            List<Callable<ManagedNamespace>> tasks = new ArrayList<>();
+            cells.forEach(cell -> tasks.add(() -> {
+                try {
+                    return run(cell.program(), cell.ending());
+                } catch (RuntimeException | AssertionError e) {
+                    throw new AssertionError(cell.row() + ", " + cell.ending() + ": " + e, e);
+                }
+            }));
+            List<ManagedNamespace> ended = new ArrayList<>();
+            for (Future<ManagedNamespace> result : threads.invokeAll(tasks)) {
+                ended.add(result.get());
+            }
+            return ended;
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Returns the program's namespace after its process has exited. */
+    private ManagedNamespace run(Program program, Ending ending) throws Exception {
+        ManagedNamespace namespace = newNamespace(program);
+        try (ChildProcess process = startServing(program, namespace)) {
+            assertThat(summary(namespace).get("health").asText()).isEqualTo("healthy");
+            switch (ending) {
+                case NORMAL_END -> {
+                    Files.createFile(namespace.dir.resolve("end"));
+                    assertThat(process.exitCode()).isZero();
+                }
+                case CTRL_C -> process.interrupt();
+                case SIGTERM -> process.terminate();
+                case EXCEPTION -> {
+                    Files.createFile(namespace.dir.resolve("throw"));
+                    assertThat(process.exitCode()).isNotZero();
+                    assertThat(process.lines()).anyMatch(line -> line.contains(Ending.SECRET));
+                }
+                case KILL -> process.kill();
+            }
+        } finally {
+            Files.writeString(namespace.dir.resolve("end"), ""); // A worker or a server outlives its killed parent.
+        }
+        return namespace;
+    }
+
+    private ManagedNamespace newNamespace(Program program) throws Exception {
+        var namespace = new ManagedNamespace(gateway, dir, "ending-" + names.incrementAndGet(), program.policy());
+        namespaces.add(namespace);
+        return namespace;
+    }
+
+    private static ChildProcess startServing(Program program, ManagedNamespace namespace) throws IOException {
+        Path serving = namespace.dir.resolve("serving");
+        Files.deleteIfExists(serving);
+        ChildProcess process = program.launcher().start(namespace);
+        try {
+            // A program that cannot throw does not call Ending.serve.
+            await("the program to serve")
+                    .failFast(() -> assertThat(process.isAlive())
+                            .as("%s", process.lines())
+                            .isTrue())
+                    .until(() -> (program.failure().isEmpty() || Files.exists(serving))
+                            && summary(namespace).at("/nodes/ready").asInt() == 1);
+            return process;
+        } catch (RuntimeException | AssertionError e) {
+            process.close();
+            throw e;
+        }
+    }
+
+    private static JsonNode summary(ManagedNamespace namespace) {
+        return new ObjectMapper().valueToTree(HealthCalls.summary(namespace.observer()));
+    }
+
+    /** The states no longer change, so the rules only need to wait for one evaluation instead of several minutes. */
+    private Prometheus startPrometheus() throws IOException {
+        Path home = Files.createTempDirectory(dir, "prometheus");
+        String configuration = Prometheus.writeDocumentedFiles(gateway.gateway(), home);
+        Path rules = home.resolve("rollcall/alerts.yaml");
+        Files.writeString(rules, Files.readString(rules).replaceAll("for: \\d+[mh]", "for: 1s"));
+        return new Prometheus(home, configuration);
+    }
+
+    /** RollcallClusterDegraded ends one evaluation after RollcallClusterDown has begun, so the result must last. */
+    private static void awaitAlert(Prometheus prometheus, ManagedNamespace namespace, String alert) {
+        await(alert)
+                .ignoreExceptions()
+                .during(Duration.ofSeconds(3))
+                .untilAsserted(() -> assertThat(alerts(prometheus, namespace)).isEqualTo(alert));
+    }
+
+    private static String alerts(Prometheus prometheus, ManagedNamespace namespace) throws Exception {
+        String query = "ALERTS{alertstate='firing', namespace='" + namespace.name + "'}";
+        List<String> alerts = prometheus.query(query, Instant.now()).findValuesAsText("alertname");
+        return alerts.isEmpty() ? "none" : String.join(" ", alerts);
+    }
+
+    /** Returns the heading and the rows of the table whose first column has the given heading. */
+    private static List<List<String>> table(String heading) {
+        return GUIDE.substring(GUIDE.indexOf("| " + heading + " |"))
+                .lines()
+                .takeWhile(line -> line.startsWith("|"))
+                .filter(line -> !line.startsWith("|-"))
+                .map(line -> Splitter.on('|').trimResults().omitEmptyStrings().splitToList(line))
+                .toList();
+    }
+}
