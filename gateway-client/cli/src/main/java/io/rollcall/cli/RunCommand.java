@@ -150,7 +150,7 @@ final class RunCommand extends GatewayCommand {
             String host = options.host().isPresent()
                     ? options.host().get()
                     : LocalAddress.await(client, locked, recipe.checkInterval(), manager, this::log);
-            NodeDescription description = recipe.describe(options.describe(host, this::log));
+            NodeDescription description = recipe.describe(options.describe(host, this::log), locked != null);
             if (httpPort != null) {
                 endpoint.listen(new HostPort(description.host(), httpPort));
             }

@@ -39,6 +39,15 @@ public record SupervisorStatus(
     /** The file name of the supervised command, such as {@code etcd}. Programs without a volume publish it too. */
     public static final String PROGRAM_KEY = PREFIX + "program";
 
+    /**
+     * How a cluster of members with volumes starts again after a full stop: {@value #BY_MAJORITY}, or
+     * {@value #BY_POSITION} if the recipe has a position command. Programs without a volume omit this key.
+     */
+    public static final String RECOVERY_KEY = PREFIX + "recovery";
+
+    public static final String BY_MAJORITY = "majority";
+    public static final String BY_POSITION = "position";
+
     /** The reason for which a member that uses a client library is unready. It is read in place of {@code check}. */
     public static final String UNREADY_REASON_KEY = PREFIX + "unready-reason";
 

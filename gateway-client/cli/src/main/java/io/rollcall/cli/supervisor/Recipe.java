@@ -47,10 +47,15 @@ public record Recipe(
         }
     }
 
-    /** Adds the program's name to the node's metadata, so that the gateway can show what the cluster runs. */
-    public NodeDescription describe(NodeDescription node) {
+    /** Adds to the node's metadata what the gateway needs to show the cluster's software, and to choose its advice. */
+    public NodeDescription describe(NodeDescription node, boolean hasVolume) {
         Map<String, String> metadata = new HashMap<>(node.metadata());
         metadata.put(SupervisorStatus.PROGRAM_KEY, Printable.line(new File(command.get(0)).getName()));
+        if (hasVolume) {
+            metadata.put(
+                    SupervisorStatus.RECOVERY_KEY,
+                    position.isPresent() ? SupervisorStatus.BY_POSITION : SupervisorStatus.BY_MAJORITY);
+        }
         return node.metadata(metadata);
     }
 }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param since the wall-clock time at which the node stopped serving, which a restart loop does not advance
  * @param endedAt the wall-clock time at which the session ended
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
- * @param software see {@link NodeDetails#software}
  * @param failure the node's own text if the kind is {@code FAILED}, and otherwise empty
  * @param crashes how often the node has failed or stopped responding while it was ready, since it last ran stably
  */
@@ -24,7 +23,7 @@ public record Departure(
         Instant endedAt,
         boolean hasDisk,
         String address,
-        String software,
+        Software software,
         String failure,
         int crashes) {
 
@@ -59,9 +58,10 @@ public record Departure(
         Bootstrap bootstrap = state.bootstrap();
         boolean isMember = node.role().isMember() && node.epoch() == bootstrap.epoch();
         NodeDetails details = node.details();
+        Software software = Software.of(details, bootstrap);
         if (kind == Kind.STOPPED && node.role().isMember() && !isMember && bootstrap.isOpen()) {
             return new Departure(
-                    Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), details.software(), "", 0);
+                    Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), software, "", 0);
         }
         boolean isServing = isServing(node);
         Optional<Departure> previous = state.endedSessions().departureOf(node.id());
@@ -74,7 +74,7 @@ public record Departure(
             // A member that finishes after others have failed shows that those failures did not stop the cluster.
             boolean hasOutlivedOthers = isMember && isServing && state.failed() + state.suspected() > 0;
             return hasOutlivedOthers
-                    ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", "", "", 0)
+                    ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", Software.UNKNOWN, "", 0)
                     : previous.filter(it -> it.kind == Kind.RETIRED).orElse(null);
         }
         boolean isRepeatedCrash = kind.isCrash()
@@ -88,7 +88,7 @@ public record Departure(
         boolean wasReady = !node.role().isJoining() && !node.role().isUnready();
         int crashes = (isRepeatedCrash ? previous.orElseThrow().crashes : 0) + (kind.isCrash() && wasReady ? 1 : 0);
         return new Departure(
-                kind, bootstrap.epoch(), since, now, hasDisk, details.address(), details.software(), failure, crashes);
+                kind, bootstrap.epoch(), since, now, hasDisk, details.address(), software, failure, crashes);
     }
 
     /** Returns the record for a session whose node continues with another one, or null if the health needs none. */
@@ -110,10 +110,11 @@ public record Departure(
     }
 
     /** Returns the record for a session that a recovery ends now (S4). */
-    static Departure ofRecovery(Node node, long newEpoch, Instant now) {
+    static Departure ofRecovery(NamespaceState state, Node node, long newEpoch, Instant now) {
         Instant since = isServing(node) ? now : node.statusSince();
         NodeDetails details = node.details();
-        return new Departure(Kind.STOPPED, newEpoch, since, now, true, details.address(), details.software(), "", 0);
+        Software software = Software.of(details, state.bootstrap());
+        return new Departure(Kind.STOPPED, newEpoch, since, now, true, details.address(), software, "", 0);
     }
 
     private static boolean isServing(Node node) {

@@ -124,7 +124,7 @@ public final class Draft {
             Departure last = state.endedSessions().departureOf(member).orElseThrow();
             replaceDeparture(member, last.recoveringIn(epoch));
         } else {
-            drop(member, end(node, SessionEnd.Reason.RESET, false, Departure.ofRecovery(node, epoch, now)));
+            drop(member, end(node, SessionEnd.Reason.RESET, false, Departure.ofRecovery(state, node, epoch, now)));
             vacateLeaderOf(node, now);
         }
     }

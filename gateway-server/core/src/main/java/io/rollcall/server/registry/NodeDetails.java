@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +33,6 @@ public record NodeDetails(
 
     /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
     public static final String PORT_PREFIX = "port.";
-
-    /** The products that Rollcall's adapters run, by the adapter's capability. */
-    private static final Map<String, String> ADAPTERS = Map.of(
-            "ratis", "Ratis", "jgroups", "JGroups", "pekko", "Pekko", "hazelcast", "Hazelcast", "torchrun", "torchrun");
-
-    private static final Map<String, String> RECIPES = Map.of("galera", "Galera", "mongodb", "MongoDB");
-    private static final Pattern PROGRAM = Pattern.compile("[\\w.+-]{1,24}");
 
     /** The memory overhead of a string and a reference to it, on a 64-bit JVM. */
     private static final int STRING_OVERHEAD_BYTES = 56;
@@ -133,19 +125,6 @@ public record NodeDetails(
         return HostPort.parsePort(metadata.getOrDefault(PORT_PREFIX + use, ""));
     }
 
-    /** Returns one word for what the node runs, such as "etcd" or "Ratis", or an empty string if that is unknown. */
-    public String software() {
-        String program = metadata.get(SupervisorStatus.PROGRAM_KEY);
-        if (program != null && PROGRAM.matcher(program).matches()) {
-            return RECIPES.getOrDefault(program, program);
-        }
-        return capabilities.stream()
-                .filter(ADAPTERS::containsKey)
-                .findFirst()
-                .map(ADAPTERS::get)
-                .orElse("");
-    }
-
     /** Returns the node's own, bounded explanation of why it is not ready, or an empty string (H2). */
     public String explanation() {
         return SupervisorStatus.of(metadata).message();
@@ -160,7 +139,7 @@ public record NodeDetails(
     public boolean isInternal(String key) {
         String prefix = key.substring(0, Math.max(0, key.indexOf('.')));
         return key.startsWith(SupervisorStatus.PREFIX)
-                || (ADAPTERS.containsKey(prefix) && capabilities.contains(prefix));
+                || (Software.ADAPTERS.containsKey(prefix) && capabilities.contains(prefix));
     }
 
     /** Returns the TCP port that accepts connections while the node runs. A node that uses UDP can declare one (B4). */

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import java.util.function.BiFunction;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
@@ -61,6 +62,8 @@ public final class Registry implements AutoCloseable {
      * Updates are guarded by {@code this}.
      */
     private final Map<Integer, Ownership> ownerships = new ConcurrentHashMap<>();
+
+    private volatile BiFunction<NamespaceName, Integer, Machine> machines = (namespace, node) -> Machine.UNKNOWN;
 
     /**
      * Loads the store, passes its contents to the listeners, and starts the writer thread. If the store is not shared,
@@ -374,6 +377,15 @@ public final class Registry implements AutoCloseable {
      */
     public void refuseRegistrations(Predicate<NamespaceName> isClosing) {
         writer.refuseRegistrations(isClosing);
+    }
+
+    /** @param lookup returns the machine that has a node ID in a namespace; must neither block nor throw */
+    public void describeMachines(BiFunction<NamespaceName, Integer, Machine> lookup) {
+        machines = lookup;
+    }
+
+    public Machine machine(NamespaceName namespace, int node) {
+        return machines.apply(namespace, node);
     }
 
     /** Returns the namespaces that are not served because their data cannot be read (D3), each with the problem. */

@@ -69,6 +69,7 @@ public record TenantPart(
      */
     public DeletionService attach(BasePart base, Registry registry, Cluster cluster) throws IOException {
         registry.refuseCallers(policies::isRevoked);
+        registry.describeMachines(enrollment.state()::machine);
         enrollment.collector().attach(registry);
         return new DeletionService(base, records, registry, cluster, enrollment, blocklist, mutes);
     }

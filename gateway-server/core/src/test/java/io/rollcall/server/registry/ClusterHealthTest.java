@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,9 +29,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Plays histories through the registry's commands. A step such as "crash 1 2" takes one second for each node. */
 class ClusterHealthTest {
 
+    private static final Map<String, String> SUPERVISED =
+            Map.of(SupervisorStatus.RECOVERY_KEY, SupervisorStatus.BY_MAJORITY);
+
     private final SynchronousNamespace alpha = new SynchronousNamespace();
     private final Map<Integer, Long> sessions = new HashMap<>();
     private Map<String, String> metadata = Map.of();
+    private List<String> capabilities = List.of();
+    private Machine machine = Machine.UNKNOWN;
     private long lastSession;
 
     @ParameterizedTest(name = "{0}")
@@ -125,6 +131,10 @@ class ClusterHealthTest {
             memory 3, crash 3, stop 1 2                             | down 0/1     | server_failed
             memory 1, crash 1, join 1                               | down 0/1     | no_ready_member
             memory 1, join 1                                        | down 0/1     | no_ready_member
+            torchrun 2                                              | forming 2/2  |
+            torchrun 2, lead 1                                      | healthy 2/2  |
+            torchrun 2, lead 1, withdraw 1                          | forming 2/2  |
+            wrapped 2                                               | healthy 2/2  |
             legacy 1                                                | healthy 1/1  |
             legacy 1 2, expire 1, forget 1                          | healthy 1/1  |
             service 1 2, crash 1                                    | degraded 1/2 | server_failed
@@ -143,6 +153,79 @@ class ClusterHealthTest {
         assertThat(issues()).allSatisfy(issue -> assertThat(issue.remedy())
                 .doesNotContain("reset", "evict", "recover", "revoke", "remove"));
         assertThat(new ClusterHealth(alpha.state(), false, alpha.now).health()).isEqualTo(Health.UNKNOWN);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            memory 3, suspect 3, wait 117                                   | degraded 2/3
+            memory 3, suspect 3, wait 119                                   | healthy 2/2
+            memory 3, suspect 3, wait 60, expire 3, wait 60                 | healthy 2/2
+            memory 3, expire 2 3, join 4, ready 4, wait 120                 | healthy 2/2
+            memory 3, expire 3, wait 100, expire 2, wait 30                 | degraded 1/2
+            service 1 2, expire 2, wait 120                                 | healthy 1/1
+            etcd 3, service 8 9, expire 9, wait 120                         | healthy 4/4
+            memory 3, crash 3, wait 900                                     | degraded 2/3
+            memory 3, unready 3, wait 900                                   | degraded 2/3
+            memory 3, expire 1 2 3, wait 900                                | down 0/3
+            memory 2, expire 2, wait 120, unready 1                         | down 0/2
+            memory 2, expire 2, wait 120, suspect 1                         | down 0/2
+            memory 2, expire 1 2, join 3, wait 900                          | down 0/3
+            memory 1, service 9, expire 1, wait 900                         | down 1/2
+            memory 1, service 9, expire 9, wait 900                         | degraded 1/2
+            role 1, service 1, role 2, service 2, expire 2, wait 900        | degraded 1/2
+            ratis 3, expire 3, wait 900                                     | degraded 2/3
+            ratis 3, suspect 2 3, wait 900                                  | degraded 1/3
+            memory 3, lead 1, expire 2 3, withdraw 1, wait 900              | degraded 1/3
+            memory 3, lead 1, expire 3, wait 900, withdraw 1                | degraded 2/2
+            torchrun 3, lead 1, expire 2 3, withdraw 1, wait 900            | degraded 1/3
+            torchrun 3, lead 1, expire 3, wait 900, withdraw 1              | forming 2/2
+            """)
+    void h4_aSilentEphemeralNode_isExpected_unlessAnotherHasItsRole(String history, String expected) {
+        machine = new Machine(true, true, Optional.empty());
+
+        ClusterHealth cluster = play(history);
+
+        assertThat(cluster.health().label() + " " + cluster.ready() + "/" + cluster.expected())
+                .isEqualTo(expected);
+        assertThat(new ClusterHealth(alpha.state(), true, alpha.now).expected())
+                .as("the nodes that are expected if none is ephemeral")
+                .isEqualTo(cluster.total());
+    }
+
+    @ParameterizedTest(name = "{0} on {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd 3, crash 2 3, unready 1        | host     | lost its quorum, journalctl, volume recover, join-token
+            etcd 3, crash 2 3, unready 1        | pod      | lost its quorum, kubectl logs, volume recover, StatefulSet
+            etcd 3, crash 1 2 3, forget 1 2 3   | external | journalctl, volume recover
+            etcd 3, stop 1 2 3, join 1          | external | lost its quorum, journalctl, volume recover
+            etcd 3, unready 1 2 3               | external | lost its quorum, journalctl, volume recover
+            etcd 3, crash 3                     | host     | journalctl, join-token, node revoke
+            etcd 3, crash 3                     | external | journalctl, node remove
+            etcd 3, stop 3                      | pod      | kubectl describe, kubectl logs, StatefulSet, node revoke
+            etcd 3, expire 3                    | pod      | kubectl describe, StatefulSet, node revoke
+            etcd 3, reset 1, stop 1 2 3         | host     | volume recover
+            galera 3, crash 2 3, unready 1      | external | lost its quorum, journalctl, most advanced
+            galera 3, stop 1 2 3, service 9     | external | journalctl, most advanced
+            ratis 3, expire 1 2                 | external | lost its quorum, backup
+            ratis 3, withdraw 1                 | external | has a quorum, clear-leader
+            ratis 3, stop 1 2 3                 | external | program's output, backup
+            ratis 3, reset 1, stop 1 2 3        | external |
+            memory 3, crash 2 3, unready 1      | host     | program's output, node evict
+            memory 3, crash 3                   | pod      | kubectl logs, node evict
+            torchrun 2, lead 1, crash 2         | host     | program's output, node evict
+            """)
+    void theAdvice_fitsTheKindOfCluster_andWhereItRuns(String history, String place, @Nullable String expected) {
+        Optional<Machine.Pod> pod = Optional.of(new Machine.Pod("shop", "db-2")).filter(it -> place.equals("pod"));
+        machine = new Machine(!place.equals("external"), false, pod);
+        String phrases = "lost its quorum, has a quorum, journalctl, kubectl describe, kubectl logs, program's output,"
+                + " volume recover, most advanced, backup, StatefulSet, join-token, node revoke, node remove,"
+                + " node evict, clear-leader, Galera";
+
+        play(history);
+
+        assertThat(Splitter.on(", ").split(phrases))
+                .filteredOn(issues().get(0).toString()::contains)
+                .containsExactlyInAnyOrder(expected == null ? new String[0] : expected.split(", "));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -194,15 +277,16 @@ class ClusterHealthTest {
             etcd 2, expire 1, remove 1, revoke 2      | cluster reset
             memory 2, retire 1, stop 2                | cluster reset, when-empty
             memory 2, expire 1, stop 2                | cluster reset
-            ratis 2, retire 1, stop 2                 | volume recover
-            ratis 2, retire 1, stop 2, join 2         | volume recover
-            ratis 2, retire 1, expire 2, forget 2     | volume recover
-            ratis 2, retire 1, suspect 2              | volume recover
-            ratis 2, retire 1, unready 2              | volume recover
-            ratis 2, retire 1, evict 2                | volume recover
+            etcd 2, retire 1, stop 2                  | volume recover
+            etcd 2, retire 1, stop 2, join 2          | volume recover
+            etcd 2, retire 1, expire 2, forget 2      | volume recover
+            etcd 2, retire 1, suspect 2               | volume recover
+            etcd 2, retire 1, unready 2               | volume recover
+            etcd 2, retire 1, evict 2                 | volume recover
             force 1                                   | volume recover
             """)
     void theAdviceForAWaitingNode_namesARecovery_onlyWhileAMemberWithADiskIsExpected(String history, String expected) {
+        metadata = SUPERVISED;
         NamespaceState state = play(history + ", join 9").state();
         String forTheNode = EpochWait.in(state, BootstrapPolicy.ONCE)
                 .orElseThrow()
@@ -401,8 +485,7 @@ class ClusterHealthTest {
     }
 
     private List<Issue> issues(BootstrapPolicy policy, Instant lastSeen, Instant now) {
-        ClusterHealth cluster = new ClusterHealth(alpha.state(), true, alpha.now);
-        return new ClusterIssues(new NamespaceName("alpha"), cluster, policy, node -> lastSeen, now).find(Set.of());
+        return new ClusterIssues(new NamespaceName("alpha"), health(), policy, node -> lastSeen, now).find(Set.of());
     }
 
     private ClusterHealth play(String history) {
@@ -410,7 +493,11 @@ class ClusterHealthTest {
             List<String> words = Splitter.on(' ').splitToList(step);
             words.stream().skip(1).forEach(number -> apply(words.get(0), Integer.parseInt(number)));
         }
-        return new ClusterHealth(alpha.state(), true, alpha.now);
+        return health();
+    }
+
+    private ClusterHealth health() {
+        return new ClusterHealth(alpha.state(), true, node -> machine, alpha.now);
     }
 
     private void apply(String verb, int node) {
@@ -418,7 +505,8 @@ class ClusterHealthTest {
         long session = sessions.getOrDefault(node, 0L);
         long epoch = alpha.state().bootstrap().epoch();
         switch (verb) {
-            case "etcd", "ratis", "memory" -> form(verb, node);
+            case "etcd", "galera", "ratis", "torchrun", "wrapped", "memory" -> form(verb, node);
+            case "role" -> capabilities = List.of("role-" + node);
             case "wait" -> alpha.now = alpha.now.plusSeconds(node);
             case "join" -> register(node, NodeRole.JOINING);
             case "service" -> register(node, NodeRole.INELIGIBLE);
@@ -443,8 +531,14 @@ class ClusterHealthTest {
     }
 
     private void form(String kind, int size) {
-        alpha.hasDisk = !kind.equals("memory");
-        metadata = kind.equals("etcd") ? Map.of(SupervisorStatus.ROLE_KEY, "join") : Map.of();
+        alpha.hasDisk = List.of("etcd", "galera", "ratis").contains(kind);
+        capabilities = kind.equals("torchrun") ? List.of(kind) : List.of();
+        metadata = switch (kind) {
+            case "etcd" -> SUPERVISED;
+            case "galera" -> Map.of(SupervisorStatus.RECOVERY_KEY, SupervisorStatus.BY_POSITION);
+            case "wrapped" -> Map.of(SupervisorStatus.PROGRAM_KEY, "torchrun"); // A service under 'rollcall run'.
+            default -> Map.of();
+        };
         IntStream.rangeClosed(1, size).forEach(node -> play("join " + node + ", ready " + node));
         if (alpha.hasDisk) {
             play("lead 1");
@@ -453,7 +547,7 @@ class ClusterHealthTest {
 
     private void register(int node, NodeRole role) {
         sessions.put(node, ++lastSession);
-        alpha.register(node, lastSession, 0, role, new NodeDetails("10.0.0." + node, 5000, List.of(), metadata));
+        alpha.register(node, lastSession, 0, role, new NodeDetails("10.0.0." + node, 5000, capabilities, metadata));
     }
 
     private void end(int node, long session, RemoveNode.Kind kind, String failure) {

@@ -53,6 +53,7 @@ final class OperatedCluster implements AutoCloseable {
         NodeCalls.join(node(id), id, request -> request.setJoining(false)
                 .setMemberOfEpoch(1)
                 .setHasDisk(true)
+                .putMetadata("rollcall.recovery", "majority")
                 .putMetadata("rollcall.role", "restart"));
     }
 

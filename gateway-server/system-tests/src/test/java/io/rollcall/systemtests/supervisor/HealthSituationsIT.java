@@ -233,7 +233,7 @@ class HealthSituationsIT {
         fleet.awaitHealthy("waiting", 1);
         first.terminate();
         fleet.demoNode("JGROUPS", "waiting", 1, TestPorts.reserve());
-        expect("waiting", "down", 0, 1, "set its bootstrap policy to when-empty", () -> {
+        expect("waiting", "down", 0, 1, "--bootstrap-policy when-empty", () -> {
             fleet.cli.ok("namespace configure waiting --bootstrap-policy when-empty");
             fleet.awaitHealthy("waiting", 1);
         });

@@ -1,10 +1,13 @@
 package io.rollcall.server.registry.health;
 
+import java.util.function.IntFunction;
+import io.rollcall.server.registry.Software;
+import io.rollcall.server.registry.Machine;
+import io.rollcall.server.registry.ClusterKind;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.rollcall.process.NodeState;
-import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Departure;
@@ -32,12 +35,14 @@ import org.jspecify.annotations.Nullable;
  * line, the APIs and the metrics all show this result. Immutable.
  *
  * <p>The <em>members</em> are the leader-eligible nodes, including the missing ones that have a disk. Other nodes are
- * counted too, but decide whether the cluster is down only if it has no members.
+ * counted too, but decide whether the cluster is down only if it has no members. Where the rules differ between
+ * clusters, they depend on the {@link ClusterKind}.
  */
 public final class ClusterHealth {
 
     private final NamespaceState state;
     private final boolean isCurrent;
+    private final IntFunction<Machine> machines;
 
     /** By node ID. */
     private final Map<Integer, NodeHealth> notReady = new TreeMap<>();
@@ -53,48 +58,58 @@ public final class ClusterHealth {
     /** The latest crash of each node that has started again, but has not run stably yet. By node ID. */
     private final SortedMap<Integer, Departure> restartLoops = new TreeMap<>();
 
-    /** When the first restart loop ends, which changes the health of the same snapshot. */
-    private Instant validUntil = Instant.MAX;
-
     private final long readyMembers;
     private final Health health;
     private final Optional<Instant> since;
-    private String software;
+    private final Software software;
+
+    /** When the same snapshot gets another result, because a restart loop ends or an ephemeral node is given up. */
+    private Instant validUntil = Instant.MAX;
 
     /** The reference is soft, so that a result which nobody requests again does not keep an old snapshot in memory. */
     private static final class LastResult {
         private volatile SoftReference<@Nullable ClusterHealth> result = new SoftReference<>(null);
     }
 
-    /** Returns the namespace's present health. Scans the namespace only if it has changed since the last call. */
+    /** Returns the namespace's present health. Scans the namespace only if the last result is outdated. */
     @SuppressWarnings("ReferenceEquality") // Snapshots are compared by identity.
     public static ClusterHealth of(Registry registry, NamespaceRegistry namespace) {
-        // No node is suspected or fails while the store is unwritable (T4).
-        boolean isCurrent =
-                registry.freshness().age().isZero() && registry.storeHealth().isWritable();
+        boolean isCurrent = isKnownAt(registry);
         NamespaceState state = namespace.state();
         LastResult last = namespace.runtime().get(LastResult.class, LastResult::new);
         ClusterHealth result = last.result.get();
         Instant now = registry.clock().instant();
-        if (result == null || result.state != state || result.isCurrent != isCurrent || !now.isBefore(result.validUntil)) {
-            result = new ClusterHealth(state, isCurrent, now);
+        if (result == null
+                || result.state != state
+                || result.isCurrent != isCurrent
+                || !now.isBefore(result.validUntil)) {
+            result = new ClusterHealth(state, isCurrent, node -> registry.machine(namespace.name(), node), now);
             last.result = new SoftReference<>(result);
         }
         return result;
     }
 
-    /** Scans the nodes and the ended sessions. The health is unknown unless the snapshot {@code isCurrent}. */
+    /** Returns whether a gateway can know any cluster's health (H3). No node fails while the store is unwritable (T4). */
+    public static boolean isKnownAt(Registry registry) {
+        return registry.freshness().age().isZero() && registry.storeHealth().isWritable();
+    }
+
+    /** Computes the health of a namespace that has no ephemeral nodes. */
     public ClusterHealth(NamespaceState state, boolean isCurrent, Instant now) {
+        this(state, isCurrent, node -> Machine.UNKNOWN, now);
+    }
+
+    /** Scans the nodes and the ended sessions. The health is unknown unless the snapshot {@code isCurrent}. */
+    public ClusterHealth(NamespaceState state, boolean isCurrent, IntFunction<Machine> machines, Instant now) {
         this.state = state;
         this.isCurrent = isCurrent;
+        this.machines = machines;
         readyMembers = state.activeMembers().count();
-        software = state.nodes().values().stream()
-                .max(Comparator.comparing(node -> node.role().isLeaderEligible()))
-                .map(node -> node.details().software())
-                .orElse("");
         Instant lastRetirement = addMissingMembers();
         boolean hasMissingDisk = !awaitedEligible.isEmpty();
-        state.nodes().values().forEach(this::addListed);
+        software = findSoftware();
+        EphemeralNodes ephemeral = new EphemeralNodes(state, machines);
+        state.nodes().values().forEach(node -> addListed(node, ephemeral, now));
         state.liveNodes().forEach(node -> addRestartLoop(node, now));
         if (readyMembers == 0 && !hasMissingDisk && hasFinishedAt(lastRetirement)) {
             awaitedEligible.clear();
@@ -119,7 +134,6 @@ public final class ClusterHealth {
                     .isPresent();
             if (departure.isMissingFrom(state.bootstrap()) && !hasReturned) {
                 awaitedEligible.add(add(NodeHealth.of(id, departure)));
-                software = departure.software().isEmpty() ? software : departure.software();
             } else if (departure.kind() == Departure.Kind.RETIRED) {
                 lastRetirement = Comparators.max(lastRetirement, departure.since());
             }
@@ -127,7 +141,25 @@ public final class ClusterHealth {
         return lastRetirement;
     }
 
-    private void addListed(Node node) {
+    /** The members decide what the cluster is, even if all are missing. A new node or a service must not change that. */
+    private Software findSoftware() {
+        Optional<Software> ofMissingMember = awaitedEligible.stream()
+                .min(Comparator.comparing(NodeHealth::id))
+                .flatMap(member -> state.endedSessions().departureOf(NodeId.of(member.id())))
+                .map(Departure::software);
+        return softwareOfFirst(state.activeMembers())
+                .or(() -> ofMissingMember)
+                .or(() -> softwareOfFirst(state.nodes().values().stream()
+                        .filter(node -> node.role().isLeaderEligible())))
+                .or(() -> softwareOfFirst(state.nodes().values().stream()))
+                .orElse(Software.UNKNOWN);
+    }
+
+    private Optional<Software> softwareOfFirst(Stream<Node> nodes) {
+        return nodes.findFirst().map(node -> Software.of(node.details(), state.bootstrap()));
+    }
+
+    private void addListed(Node node, EphemeralNodes ephemeral, Instant now) {
         if (notReady.containsKey(node.id().value())) {
             return;
         }
@@ -140,7 +172,9 @@ public final class ClusterHealth {
                 && hasBeenMember(node.id())
                 && node.epoch() != state.bootstrap().epoch();
         boolean isOfAnotherRun = node.role().isJoining() && state.bootstrap().excludes(node);
-        if (!isFromEarlierCluster && !isOfAnotherRun) {
+        Instant expectedUntil = ephemeral.expectedUntil(found);
+        if (!isFromEarlierCluster && !isOfAnotherRun && now.isBefore(expectedUntil)) {
+            validUntil = Comparators.min(validUntil, expectedUntil);
             (node.role().isLeaderEligible() ? awaitedEligible : awaited).add(found);
         }
     }
@@ -185,7 +219,7 @@ public final class ClusterHealth {
             return awaited.isEmpty() && !isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
         }
         boolean isServing = awaitedEligible.isEmpty() ? ready() > 0 : readyMembers > 0;
-        return isServing && !hasLostQuorum() ? Health.DEGRADED : Health.DOWN;
+        return isServing && !isRaftGroupWithoutLeader() ? Health.DEGRADED : Health.DOWN;
     }
 
     /** Returns when each of the present faults began. */
@@ -212,26 +246,41 @@ public final class ClusterHealth {
 
     /** A torchrun job has no leader while its agents gather or finish, and inherits the term of the previous job. */
     private boolean isBetweenRounds() {
-        return software.equals("torchrun") && readyMembers > 0 && state.leader().leader() == null;
+        return kind() == ClusterKind.TORCHRUN && readyMembers > 0 && state.leader().leader() == null;
     }
 
     /**
      * A supervised server without a quorum fails its check. Other Raft members stay ready, so only the leader shows
      * their quorum. A majority may be replacing a leader that has stopped, or its leader may only have lost the gateway.
      */
-    private boolean hasLostQuorum() {
+    private boolean isRaftGroupWithoutLeader() {
         boolean isElectedAway = awaitedMembers()
                 .anyMatch(node -> NodeId.of(node.id()).equals(state.leader().elected()));
         boolean mayHaveLeader = awaitedMembers().count() < readyMembers && (isElectedAway || hasSilentMember());
-        return state.bootstrap().hasDisks()
+        return kind() == ClusterKind.EMBEDDED_RAFT
                 && state.leader().term() > 0
                 && readyMembers > 0
                 && !mayHaveLeader
                 && state.leaderNode()
                         .filter(node -> node.status() == NodeStatus.ACTIVE)
-                        .isEmpty()
-                && state.activeMembers()
-                        .noneMatch(node -> node.details().metadata().containsKey(SupervisorStatus.ROLE_KEY));
+                        .isEmpty();
+    }
+
+    /** Returns whether at least half of the members are absent. */
+    boolean lacksMajority() {
+        long absent = awaitedMembers().filter(node -> node.reason().isAbsence()).count();
+        return 2 * absent >= awaitedMembers().count() + readyMembers;
+    }
+
+    /** Returns whether some members are running, but are too few to serve. */
+    boolean hasLostQuorum() {
+        boolean isAnyRunning = readyMembers > 0
+                || awaitedMembers().anyMatch(node -> !node.reason().isAbsence());
+        return health == Health.DOWN
+                && kind().needsQuorum()
+                && isAnyRunning
+                && awaitedMembers().findAny().isPresent()
+                && lacksMajority();
     }
 
     /** Returns the snapshot that this result describes. */
@@ -256,8 +305,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns how many nodes should be ready. That excludes the failed members of a cluster that has ended, and the
-     * nodes of other runs.
+     * Returns how many nodes should be ready. That excludes the failed members of a cluster that has ended, the
+     * nodes of other runs, and the ephemeral nodes that are gone.
      */
     public int expected() {
         return ready() + awaited.size();
@@ -281,7 +330,15 @@ public final class ClusterHealth {
 
     /** Returns what the members run, such as "etcd", or an empty string. */
     public String software() {
-        return software;
+        return software.name();
+    }
+
+    public ClusterKind kind() {
+        return software.kind();
+    }
+
+    Machine machine(int id) {
+        return machines.apply(id);
     }
 
     /** Returns a listed node or a missing member. */

@@ -43,21 +43,15 @@ public record ClusterIssues(
     private static final Duration SLOW_JOIN = Duration.ofMinutes(5);
 
     private static final Duration SLOW_ELECTION = Duration.ofMinutes(1);
-    private static final Set<Reason> ABSENCES = Set.of(Reason.SERVER_FAILED, Reason.NO_HEARTBEATS, Reason.STOPPED);
-    private static final String READ_LOG =
-            "read the log on each affected machine (with systemd: journalctl -u 'rollcall-*')";
 
     /** @param explained the IDs of the nodes for whose absence the caller knows a more specific cause */
     public List<Issue> find(Set<Integer> explained) {
         Map<Reason, List<NodeHealth>> byReason = cluster.awaited()
                 .filter(node -> node.reason() == Reason.SERVER_FAILED || !explained.contains(node.id()))
                 .collect(Collectors.groupingBy(NodeHealth::reason, TreeMap::new, Collectors.toList()));
-        long absent = cluster.awaitedMembers()
-                .filter(node -> ABSENCES.contains(node.reason()))
-                .count();
-        boolean lacksMajority = 2 * absent
-                >= cluster.awaitedMembers().count()
-                        + cluster.state().activeMembers().count();
+        boolean isMemberAbsent =
+                cluster.awaitedMembers().anyMatch(node -> node.reason().isAbsence());
+        boolean lacksMajority = cluster.lacksMajority();
         List<Issue> issues = new ArrayList<>();
         Optional.ofNullable(cluster.state().leader().conflict())
                 .map(this::ofConflict)
@@ -67,10 +61,10 @@ public record ClusterIssues(
             issues.add(wait.get());
             byReason.keySet().removeAll(Set.of(Reason.NO_HEARTBEATS, Reason.NO_READY_MEMBER));
         }
-        if (absent > 0 && cluster.health() == Health.DOWN) {
+        if (isMemberAbsent && cluster.health() == Health.DOWN) {
             // A stopped cluster may wait for any one member, but a running one needs only a majority.
             byReason.keySet()
-                    .removeIf(reason -> !ABSENCES.contains(reason) && (lacksMajority || reason != Reason.CANNOT_SERVE));
+                    .removeIf(reason -> !reason.isAbsence() && (lacksMajority || reason != Reason.CANNOT_SERVE));
         }
         byReason.remove(Reason.WAITING_FOR_THE_BOOTSTRAP);
         byReason.forEach((reason, nodes) -> {
@@ -108,16 +102,21 @@ public record ClusterIssues(
                                 + (ids.size() == 1 ? " is" : " are")
                                 + (reason == Reason.REJOINING ? " rejoining" : " still joining");
                 };
+        NodeAdvice advice = adviceFor(ids);
         return new Issue(
                 severity(),
                 reason.code(),
-                summary,
+                summary + (cluster.hasLostQuorum() ? ", and the cluster has lost its quorum" : ""),
                 earliest(nodes),
                 consequence(reason, ids.size()),
-                remedy(reason),
-                lastResort(reason, ids),
+                advice.remedy(reason),
+                lastResort(reason, advice),
                 ids,
                 nodes.get(0).message());
+    }
+
+    private NodeAdvice adviceFor(List<Integer> ids) {
+        return new NodeAdvice(namespace, cluster.kind(), ids.get(0), cluster.machine(ids.get(0)));
     }
 
     /** Returns the severity of an issue about expected nodes. */
@@ -129,7 +128,9 @@ public record ClusterIssues(
         String effect = cluster.health() == Health.DOWN
                 ? "the cluster cannot serve its clients"
                 : "the cluster has fewer nodes than it should";
-        if (reason != Reason.NO_HEARTBEATS) {
+        if (reason == Reason.CANNOT_SERVE && cluster.health() == Health.DOWN && cluster.kind().needsQuorum()) {
+            return effect + "; if the members cannot reach each other, it has lost its quorum";
+        } else if (reason != Reason.NO_HEARTBEATS) {
             return effect;
         }
         return effect + ", unless the silent nodes have only lost the gateway"
@@ -138,45 +139,21 @@ public record ClusterIssues(
                         : "");
     }
 
-    /** Restarting members that have only lost the gateway would destroy the data of an in-memory cluster. */
-    private static String remedy(Reason reason) {
-        return switch (reason) {
-            case SERVER_FAILED -> READ_LOG + ", correct the cause, and start the service if it has stopped";
-            case NO_HEARTBEATS ->
-                "check the machine and its network path to the gateway; start a node only if it has stopped, because running nodes reconnect";
-            case STOPPED -> "start the node with its data; if it does not start, " + READ_LOG;
-            case CANNOT_START, NO_READY_MEMBER ->
-                "start all members that have the cluster's data; if they are running, " + READ_LOG;
-            case CLUSTER_RESET ->
-                "start no empty node until you know that this was intended, because it would create an empty cluster; the members keep their data";
-            case EARLIER_EPOCH ->
-                "the node must register again in the current epoch; if it belongs to the old cluster, keep its data, and stop it";
-            default ->
-                READ_LOG + "; if it names no cause, check with 'rollcall doctor' that the members can reach each other";
-        };
-    }
-
-    private String lastResort(Reason reason, List<Integer> ids) {
+    private String lastResort(Reason reason, NodeAdvice advice) {
         boolean hasDisks = cluster.state().bootstrap().hasDisks();
         if (hasDisks && cluster.health() == Health.DOWN) {
-            Optional<EpochWait> retired =
-                    EpochWait.in(cluster.state(), policy).filter(wait -> wait.kind() == EpochWait.Kind.RETIRED);
-            if (retired.isPresent()) {
-                return retired.get().remedy(namespace, cluster.state().bootstrap());
-            }
-            return "do not reset the cluster, which would give up its data; replace a lost machine with an empty one that has the same node ID;"
-                    + " Galera needs nothing more; if another server under 'rollcall run' has lost its majority,"
-                    + " read 'rollcall volume recover --help', which gives up the writes that the chosen member lacks";
+            return EpochWait.in(cluster.state(), policy)
+                    .filter(wait -> wait.kind() == EpochWait.Kind.RETIRED)
+                    .map(wait -> wait.remedy(namespace, cluster.state().bootstrap()))
+                    .orElseGet(advice::forOutage);
         } else if (reason == Reason.CLUSTER_RESET) {
-            return "after a mistake, read 'rollcall volume recover --help', which keeps one member's data and gives up the others'";
-        } else if (!ABSENCES.contains(reason)) {
+            return advice.forReset();
+        } else if (!reason.isAbsence()) {
             return "";
-        } else if (hasDisks && cluster.awaitedMembers().anyMatch(node -> node.id() == ids.get(0))) {
-            return "if the machine or its disk is lost, start an empty replacement with the same node ID; to retire the member instead,"
-                    + " delete it from the cluster's own membership, and then revoke or remove the node, which ends an enrolled machine's access";
         }
-        return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + ids.get(0)
-                + "', which stops it if it is still running";
+        return hasDisks && cluster.awaitedMembers().anyMatch(node -> node.id() == advice.node())
+                ? advice.forMissingMember()
+                : advice.forMissingNode();
     }
 
     /** Describes nodes without a disk that wait for a bootstrap node or for members that are suspected or gone (B4). */
@@ -201,7 +178,8 @@ public record ClusterIssues(
                         outlook(wait, Collections.min(waiting, Comparator.comparing(NodeHealth::since))),
                         "check whether the awaited nodes are still running, and restore their connection to the gateway"
                                 + (policy == BootstrapPolicy.ONCE && !isCreatorSilent
-                                        ? "; if the cluster keeps its state only in memory, set its bootstrap policy to when-empty"
+                                        ? "; if the cluster keeps its state only in memory, run 'rollcall namespace configure "
+                                                + namespace + " --bootstrap-policy when-empty'"
                                         : ""),
                         wait.remedy(namespace, state.bootstrap()),
                         waiting.stream().map(NodeHealth::id).toList(),
@@ -252,7 +230,7 @@ public record ClusterIssues(
                 conflict.since(),
                 "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
                 "compare the logs of both nodes; two clusters may have formed, or a node may have lost its Raft state and voted twice;"
-                        + " once that is corrected, the conflict ends with the next term, or when you clear the leader");
+                        + " once that is corrected, the conflict ends with the next term, or when you run " + clearLeader());
     }
 
     private Issue ofRestartLoops() {
@@ -264,8 +242,7 @@ public record ClusterIssues(
                 Issue.naming(ids) + (ids.size() == 1 ? " is" : " are") + " in a restart loop",
                 first.since(),
                 "the cluster has fewer nodes than it should during each restart",
-                "find out on the machine why the process exits or is killed, for example for lack of memory;"
-                        + " if it keeps running, check its connection to the gateway",
+                adviceFor(ids).forRestartLoop(),
                 "",
                 ids,
                 first.failure());
@@ -278,8 +255,15 @@ public record ClusterIssues(
                 "no_leader",
                 "the cluster has had no leader since term " + leader.term(),
                 leader.since(),
-                "clients that look up the leader get an empty result",
-                "if no leader is elected within a few seconds, check the nodes' logs, and that they can reach each other; if the term is wrong, clear the leader");
+                cluster.health() == Health.DOWN && cluster.kind().needsQuorum()
+                        ? "no leader has a quorum, so the cluster cannot serve its clients"
+                        : "clients that look up the leader get an empty result",
+                "if no leader is elected within a few seconds, check on the members' machines that they can reach each other,"
+                        + " with 'rollcall doctor --credentials DIR'; if the term is wrong, run " + clearLeader());
+    }
+
+    private String clearLeader() {
+        return "'rollcall cluster clear-leader " + namespace + " --reason TEXT'";
     }
 
     private static Instant earliest(List<NodeHealth> nodes) {

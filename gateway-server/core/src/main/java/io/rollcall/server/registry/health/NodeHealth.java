@@ -56,6 +56,11 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         private boolean awaitsOtherNodes() {
             return this == WAITING_FOR_THE_BOOTSTRAP || this == WAITING_FOR_ANOTHER_RUN || this == NO_READY_MEMBER;
         }
+
+        /** Returns whether the node's server is not known to be running. */
+        boolean isAbsence() {
+            return this == SERVER_FAILED || this == NO_HEARTBEATS || this == STOPPED;
+        }
     }
 
     static NodeState stateOf(Node node, NamespaceState namespace) {

@@ -1,5 +1,7 @@
 package io.rollcall.server.tenant.state;
 
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.Machine;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
@@ -51,6 +53,21 @@ public record EnrollmentState(
                 .find(namespace)
                 .flatMap(managed -> identities.find(managed.ref(), name))
                 .map(renewals::withLastRenewal);
+    }
+
+    /** Describes the machine that has a node's ID. Never blocks. */
+    public Machine machine(NamespaceName namespace, int node) {
+        ManagedNamespace managed = namespaces.find(namespace.value()).orElse(null);
+        if (managed == null) {
+            return Machine.UNKNOWN;
+        }
+        Optional<EnrolledIdentity> identity = identities.find(managed.ref(), IdentityName.node(node));
+        KubernetesRule rule = managed.settings().kubernetes();
+        return new Machine(
+                true,
+                identity.filter(EnrolledIdentity::ephemeral).isPresent(),
+                identity.map(EnrolledIdentity::pod)
+                        .map(pod -> new Machine.Pod(rule == null ? "" : rule.namespace(), pod.name())));
     }
 
     /** Caches which namespaces were deleted, for the duration of one pruning pass. */

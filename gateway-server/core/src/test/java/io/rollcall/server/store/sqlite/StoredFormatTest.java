@@ -1,5 +1,7 @@
 package io.rollcall.server.store.sqlite;
 
+import io.rollcall.server.registry.ClusterKind;
+import io.rollcall.server.registry.Software;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -114,16 +116,18 @@ class StoredFormatTest {
 
     @Test
     void h1_eachKindOfDeparture_roundTrips() throws IOException {
+        Software etcd = new Software("etcd", ClusterKind.SUPERVISED);
         for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RESET", "RETIRED")) {
             Departure departure = new Departure(
-                    Departure.Kind.valueOf(kind), 2, AT, Instant.EPOCH, true, "10.0.0.7:5000", "etcd", "status 1", 2);
+                    Departure.Kind.valueOf(kind), 2, AT, Instant.EPOCH, true, "10.0.0.7:5000", etcd, "status 1", 2);
             SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure, true);
             String text =
                     "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REMOVED\",\"departure\":{\"kind\":\""
                             + kind
                             + "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\","
                             + "\"endedAt\":\"1970-01-01T00:00:00Z\",\"hasDisk\":true,"
-                            + "\"address\":\"10.0.0.7:5000\",\"software\":\"etcd\",\"failure\":\"status 1\",\"crashes\":2},\"hasBeenMember\":true}";
+                            + "\"address\":\"10.0.0.7:5000\",\"software\":{\"name\":\"etcd\",\"kind\":\"SUPERVISED\"},"
+                            + "\"failure\":\"status 1\",\"crashes\":2},\"hasBeenMember\":true}";
             assertRoundTrip(Row.ENDED, new SessionEnd[] {end}, "[" + text + "]");
             assertEntryRoundTrip(
                     new Change.NodeRemoved(9, NodeId.of(7), Optional.of(end)),

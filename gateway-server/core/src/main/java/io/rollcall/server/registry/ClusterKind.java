@@ -1,0 +1,28 @@
+package io.rollcall.server.registry;
+
+/**
+ * How a cluster keeps its state and recovers. The kind selects the rules for the cluster's health, and the advice for
+ * its operators. {@link Software#of} derives it. The names of the constants are stored.
+ */
+public enum ClusterKind {
+    /** Servers under {@code rollcall run} that need a majority, such as etcd. Without it, their checks fail. */
+    SUPERVISED,
+    /** Supervised servers that start again from the most advanced member, even without a majority, such as Galera. */
+    SELF_RECOVERING,
+    /** Programs that embed a consensus library with a disk, such as Ratis. They stay ready without a majority. */
+    EMBEDDED_RAFT,
+    /** A torchrun job, which has no leader while its agents gather or finish. */
+    TORCHRUN,
+    /** Any other nodes without disks, such as a gossip cluster or a set of services. */
+    IN_MEMORY;
+
+    /** Returns whether the members run under {@code rollcall run}, each with a volume. */
+    public boolean isSupervised() {
+        return this == SUPERVISED || this == SELF_RECOVERING;
+    }
+
+    /** Returns whether the cluster stops serving when it loses half of its members. */
+    public boolean needsQuorum() {
+        return isSupervised() || this == EMBEDDED_RAFT;
+    }
+}

@@ -1,0 +1,113 @@
+package io.rollcall.server.registry.health;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.ClusterKind;
+import io.rollcall.server.registry.Machine;
+import io.rollcall.server.registry.health.NodeHealth.Reason;
+
+/**
+ * What to do about nodes that are not ready. The advice depends on the kind of the cluster, and on where the first
+ * affected node runs. Each text is a clause without a final period, and each command in it is complete.
+ *
+ * @param node the ID of the first affected node, which the commands name
+ */
+record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine machine) {
+
+    /** Returns the next step. Restarting members that have only lost the gateway would destroy an in-memory cluster. */
+    String remedy(Reason reason) {
+        return switch (reason) {
+            case SERVER_FAILED ->
+                readLog() + ", and correct the cause" + (isPod() ? "" : "; if the node has stopped, start it again");
+            case NO_HEARTBEATS ->
+                isPod()
+                        ? "check the pod with " + kubectl("describe pod") + ", and its network path to the gateway;"
+                                + " delete a pod only if it has stopped, because running nodes reconnect"
+                        : "check the machine and its network path to the gateway;"
+                                + " start a node only if it has stopped, because running nodes reconnect";
+            case STOPPED ->
+                (isPod() ? "check the pod with " + kubectl("describe pod") : "start the node with its data")
+                        + "; if it does not start, " + readLog();
+            case CANNOT_START, NO_READY_MEMBER ->
+                "start all members that have the cluster's data; if they are running, " + readLog();
+            case CLUSTER_RESET ->
+                "start no empty node until you know that this was intended, because it would create an empty cluster;"
+                        + " the members keep their data";
+            case EARLIER_EPOCH ->
+                "the node must register again in the current epoch;"
+                        + " if it belongs to the old cluster, keep its data, and stop it";
+            default ->
+                readLog() + "; if it names no cause, run 'rollcall doctor --credentials DIR' there,"
+                        + " which checks that the members can reach each other";
+        };
+    }
+
+    /** Returns the next step for a node that is ready between its crashes. */
+    String forRestartLoop() {
+        return readLog() + ", to find out why the process exits or is killed, for example for lack of memory;"
+                + " if it keeps running, check its connection to the gateway";
+    }
+
+    private String readLog() {
+        if (isPod()) {
+            return "read each affected pod's log with " + kubectl("logs") + " (after a restart, add --previous)";
+        }
+        return kind.isSupervised()
+                ? "read the log on each affected machine (with systemd: journalctl -u 'rollcall-*')"
+                : "read the program's output on each affected machine";
+    }
+
+    /** Returns the last resort for a cluster with disks that is down. */
+    String forOutage() {
+        String withoutMajority =
+                switch (kind) {
+                    case SELF_RECOVERING -> "the cluster starts from its most advanced member once all are back";
+                    case SUPERVISED ->
+                        "if a majority of the disks is lost, read 'rollcall volume recover --help',"
+                                + " which gives up the writes that the chosen member lacks";
+                    default -> "if a majority of the disks is lost, restore the program's data from a backup";
+                };
+        return "do not reset the cluster, which would give up its data; " + replaceMember() + "; " + withoutMajority;
+    }
+
+    /** Returns the last resort for the members that a reset has stopped. */
+    String forReset() {
+        return kind.isSupervised()
+                ? "after a mistake, read 'rollcall volume recover --help',"
+                        + " which keeps one member's data and gives up the others'"
+                : "";
+    }
+
+    /** Returns the last resort for a missing member with a disk, whose cluster still serves. */
+    String forMissingMember() {
+        String retire = machine.isEnrolled()
+                ? "'rollcall node revoke " + namespace + " " + node + " --reason TEXT', which ends its access"
+                : "'rollcall node remove " + namespace + " " + node + "'";
+        return replaceMember() + "; to retire the member instead, delete it from the cluster's own membership,"
+                + " and then run " + retire;
+    }
+
+    /** Returns the last resort for an absent node without a disk. */
+    String forMissingNode() {
+        return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + node
+                + "', which stops it if it is still running";
+    }
+
+    private String replaceMember() {
+        if (isPod()) {
+            return "if a pod's volume is lost, let the StatefulSet start that pod with an empty one";
+        }
+        return "if a machine or its disk is lost, start an empty replacement with the same node ID"
+                + (machine.isEnrolled()
+                        ? ", and a token from 'rollcall join-token create " + namespace + " --node-id " + node + "'"
+                        : "");
+    }
+
+    private boolean isPod() {
+        return machine.pod().isPresent();
+    }
+
+    private String kubectl(String verb) {
+        Machine.Pod pod = machine.pod().orElseThrow();
+        return "'kubectl " + verb + " " + pod.name() + (pod.namespace().isEmpty() ? "" : " -n " + pod.namespace()) + "'";
+    }
+}
