@@ -105,7 +105,7 @@ final class IdleCollector {
 
     /** Returns an ID for each mark that this gateway has received. */
     Set<String> marks() {
-        return enrollment.namespaces().records().all().stream()
+        return enrollment.namespaces().records().throwaways().stream()
                 .flatMap(record -> markOf(record).stream())
                 .collect(Collectors.toSet());
     }
@@ -120,18 +120,16 @@ final class IdleCollector {
     void sweep() throws InterruptedException {
         Set<String> owned = new HashSet<>();
         List<NamespaceRecord> due = new ArrayList<>();
-        for (NamespaceRecord record : enrollment.namespaces().records().all()) {
-            if (record.issued() != null && record.issued().throwaway() != null) {
-                ownedRegistry(record).ifPresent(nodes -> {
-                    owned.add(record.id());
-                    Verdict verdict = observe(record, nodes);
-                    if (verdict != Verdict.UNKNOWN && markOf(record).isPresent()) {
-                        due.add(0, record); // A closing namespace refuses nodes, so it must not wait.
-                    } else if (verdict == Verdict.DELETE) {
-                        due.add(record);
-                    }
-                });
-            }
+        for (NamespaceRecord record : enrollment.namespaces().records().throwaways()) {
+            ownedRegistry(record).ifPresent(nodes -> {
+                owned.add(record.id());
+                Verdict verdict = observe(record, nodes);
+                if (verdict != Verdict.UNKNOWN && markOf(record).isPresent()) {
+                    due.add(0, record); // A closing namespace refuses nodes, so it must not wait.
+                } else if (verdict == Verdict.DELETE) {
+                    due.add(record);
+                }
+            });
         }
         timers.keySet().retainAll(owned);
         for (NamespaceRecord record : Iterables.limit(due, MAX_STEPS_PER_SWEEP)) {

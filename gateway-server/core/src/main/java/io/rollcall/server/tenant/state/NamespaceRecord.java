@@ -49,6 +49,10 @@ public record NamespaceRecord(
         return source != Source.RETIRED;
     }
 
+    public boolean isThrowaway() {
+        return issued != null && issued.throwaway() != null;
+    }
+
     public NamespaceRecord with(NamespaceSettings changed) {
         return new NamespaceRecord(name, id, team, source, changed, issued, external);
     }

@@ -1,5 +1,7 @@
 package io.rollcall.server.tenant.state;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import static com.google.common.base.Preconditions.checkState;
 import static io.rollcall.server.tenant.state.StoredTrust.CHUNK_BYTES;
 
@@ -51,6 +53,9 @@ public final class Namespaces {
     private final GatewayBudget budget;
     private final Clock clock;
 
+    /** The names of the throwaway namespaces. A name counts twice while its record is being replaced. */
+    private final Multiset<String> throwaways = ConcurrentHashMultiset.create();
+
     public record Chunk(String namespace, String content, Instant storedAt) {}
 
     public Namespaces(
@@ -65,6 +70,9 @@ public final class Namespaces {
         chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
         records.meter((record, count) -> {
             updateTenant(record.name(), record.team());
+            if (record.isThrowaway()) {
+                throwaways.setCount(record.name(), throwaways.count(record.name()) + count);
+            }
             long bytes = record.estimatedBytes() - CHUNK_BYTES * record.chunks().size();
             budget.of(record.name()).addRecords(bytes * count);
         });
@@ -100,6 +108,14 @@ public final class Namespaces {
     /** Returns all records, in no particular order. */
     public Collection<NamespaceRecord> all() {
         return records.all();
+    }
+
+    /** Returns the throwaway namespaces, without scanning the others. */
+    public List<NamespaceRecord> throwaways() {
+        return throwaways.elementSet().stream()
+                .flatMap(name -> find(name).stream())
+                .filter(NamespaceRecord::isThrowaway)
+                .toList();
     }
 
     /** Returns a condition for another write, which fails if the namespace has been deleted or changes before it. */
