@@ -457,7 +457,7 @@ tests:
       - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="stopped"}'
         values: 1x40 0x40
       - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="looping"}'
-        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210 0x3 1510 0x3 1810 0x3 2110 0x3 2410 0x40
+        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210+60x23 0x40
       - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="looping"}'
         values: 1x40 0x40
     promql_expr_test:
@@ -502,18 +502,13 @@ tests:
       - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="missing"}'
         values: 1x29 0x30
       - series: 'rollcall_health_fault_seconds{job="rollcall", instance="a", namespace="looping"}'
-        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210 0x3 1510 0x3 1810 0x3 2110 0x3 2410 0x3 2710 0x3 3010
+        values: 10 0x3 310 0x3 610 0x3 910 0x3 1210+60x40
       - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="looping"}'
         values: 1x29 0x30
     promql_expr_test:
       - {expr: *firing, eval_time: 34m, exp_samples: []}
       - expr: *firing
         eval_time: 37m
-        exp_samples:
-          - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="missing"}'
-            value: 1
-      - expr: *firing
-        eval_time: 46m
         exp_samples:
           - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="missing"}'
             value: 1

@@ -1,7 +1,6 @@
 @import io.rollcall.server.admin.nodes.NodeModel
 @import io.rollcall.server.admin.page.Formats
 @import io.rollcall.server.admin.view.IssueRow
-@import io.rollcall.server.registry.NodeStatus
 @import java.util.List
 @param NodeModel model
 !{var report = model.report();}
@@ -41,20 +40,6 @@
 @if(report.isPresent())
 !{var details = report.get();}
 !{var node = details.node();}
-!{var strip = model.strip();}
-<section class="card" aria-labelledby="h-heartbeats" data-testid="heartbeats">
-    <h2 id="h-heartbeats">Heartbeats</h2>
-    <svg class="strip" viewBox="0 0 1000 40" preserveAspectRatio="none" role="img" aria-label="${Formats.count(strip.ticks().size(), "heartbeat", "heartbeats")} in the last ${Formats.duration(strip.window())}, ${Formats.count(strip.pauses().size(), "gap", "gaps")}">
-        <rect class="unknown" x="0" y="12" width="${strip.recordingStart()}" height="16"/>
-        @if(node.status() != NodeStatus.FAILED)<rect class="lease" x="${strip.lastTick()}" y="12" width="${strip.deadline() - strip.lastTick()}" height="16"/>@endif
-        @for(var pause : strip.pauses())<rect class="pause" x="${pause.from()}" y="12" width="${pause.until() - pause.from()}" height="16"/>@endfor
-        @for(var tick : strip.ticks())<path class="tick" d="M${tick} 8v24"/>@endfor
-        <path class="now" d="M${strip.now()} 2v36"/>
-        <path class="deadline" d="M${strip.deadline()} 2v36"/>
-    </svg>
-    <p class="axis"><span class="nowrap">${Formats.duration(strip.window())} ago</span><span>@if(node.status() == NodeStatus.FAILED)failed ${Formats.ago(node.entry().statusSince(), model.now())}@else now; without a heartbeat, the lease expires in ${Formats.duration(model.until(model.leaseExpiry()))}@endif</span></p>
-    <p class="small">Recorded since <time datetime="${details.heartbeats().since().toString()}">${Formats.timestamp(details.heartbeats().since())}</time>. Recording starts when this page is opened and stops an hour after the page is closed. Heartbeat every ${Formats.duration(details.heartbeatInterval())}.</p>
-</section>
 <div class="halves">
     <section class="card" aria-labelledby="h-registration">
         <h2 id="h-registration">Registration</h2>
@@ -62,6 +47,7 @@
             <dt>Address</dt><dd><code>${node.details().address()}</code> <button class="button copy" type="button" data-copy="${node.details().address()}">Copy</button></dd>
             <dt>Source address</dt><dd data-testid="source">@if(node.details().sourceAddress() == null)<span class="muted">unknown</span>@else<code>${node.details().sourceAddress()}</code>@endif@if(model.changedSource().isPresent())<span class="muted">, now connected from</span> <code>${model.changedSource().get()}</code>@endif</dd>
             <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.entry().joinedAt(), model.now())}</span></dd>
+            <dt>Heartbeat interval</dt><dd>${Formats.duration(details.heartbeatInterval())}</dd>
             <dt>Epoch</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
             @if(node.details().run() != null)<dt>Run</dt><dd><code>${node.details().run()}</code></dd>@endif
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>

@@ -12,10 +12,6 @@
         <h2>Nodes</h2>
         <p class="big num" data-testid="nodes">${Formats.number(model.nodes())}</p>
         @template.part.counts(counts = model::count)
-        @if(model.notReadyHistory().largest() > 0 && !model.notReadyLine().line().isEmpty())
-            <svg class="sparkline unhealthy" viewBox="0 0 120 24" preserveAspectRatio="none" aria-hidden="true"><path class="area" d="${model.notReadyLine().area()}"/></svg>
-            <p class="small">Peak: ${Formats.number(model.notReadyHistory().largest())} not ready</p>
-        @endif
     </div>
     <div class="card tile" data-testid="heartbeats">
         <h2>Heartbeats</h2>

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.admin.api.IncidentApi;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
 import io.javalin.router.Endpoint;
@@ -268,6 +269,7 @@ public final class AdminConsole implements AutoCloseable {
             new JoinTokenApi(actions, clock).register(config.routes);
             new NodeApi(nodeActions).register(config.routes);
             new EventApi().register(config.routes);
+            new IncidentApi().register(config.routes);
             new SecurityApi().register(config.routes);
             new AccountApi(accountOperations, tokenOperations, actions).register(config.routes);
             new OperationApi(actions, isClustered).register(config.routes);

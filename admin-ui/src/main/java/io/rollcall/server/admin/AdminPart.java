@@ -1,5 +1,6 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.tenant.incident.IncidentRecorder;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.AccessPart;
@@ -10,7 +11,6 @@ import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.ConsoleChanges;
 import io.rollcall.server.admin.backend.Diagnoses;
-import io.rollcall.server.admin.backend.HeartbeatRecorder;
 import io.rollcall.server.admin.backend.NamespaceAttention;
 import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.admin.backend.QuotaUsage;
@@ -73,17 +73,19 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     private final AdminConsole console;
 
     /** The listeners that must exist before the registry opens, and therefore before the rest of this part. */
-    public record Listeners(ConsoleChanges changes, LastHour lastHour, ReplicatedEvents events) {
-        public Listeners(ConsoleChanges changes, Cluster cluster, Clock clock) {
+    public record Listeners(
+            ConsoleChanges changes, LastHour lastHour, ReplicatedEvents events, IncidentRecorder incidents) {
+        public Listeners(BasePart base, ConsoleChanges changes, Cluster cluster, TenantPart tenants) {
             this(
                     changes,
-                    new LastHour(clock),
-                    new ReplicatedEvents(cluster.audit(), cluster::status, changes::reported, clock));
+                    new LastHour(base.clock()),
+                    new ReplicatedEvents(cluster.audit(), cluster::status, changes::reported, base.clock()),
+                    new IncidentRecorder(base, cluster, tenants.incidents(), tenants.observedTime(), tenants.mutes()));
         }
 
         /** Open pages are notified last, so that they find the change in the history and the events. */
         public List<RegistryListener> all() {
-            return List.of(lastHour, events, changes);
+            return List.of(lastHour, events, incidents, changes);
         }
     }
 
@@ -112,24 +114,13 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 ? Optional.of(new ConfiguredScrapeToken(tokenFile.get(), gateways.reports()))
                 : Optional.empty();
 
-        HeartbeatRecorder heartbeats = new HeartbeatRecorder(
-                nodes.leases(),
-                registry::runtime,
-                (namespace, node) -> registry.find(namespace)
-                        .flatMap(found -> found.state().node(node))
-                        .map(Node::session)
-                        .orElse(null),
-                base.ticker(),
-                clock);
         listeners.events().checkOwners();
         base.threads().repeat(listeners.events()::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
-        base.threads().repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
         base.threads()
                 .repeat(
                         () -> listeners
                                 .lastHour()
                                 .sample(
-                                        name -> registry.find(name).map(found -> ClusterHealth.of(registry, found)),
                                         api.service::takeHeartbeatCount,
                                         nodes.leases()::heartbeatAgeP99Millis,
                                         api.metrics.handlingTimes()::p99Micros),
@@ -139,13 +130,14 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 nodes.leases(),
                 nodes.leaseSettings(),
                 nodes.claims(),
-                heartbeats,
                 access.connections(),
                 access.nodeCredentials(),
                 tenants.quotas()::bootstrapPolicy,
                 clock);
         Diagnoses diagnoses =
                 new Diagnoses(views, audit.lastRefusals(), tenants.enrollment().state(), tenants.blocklist());
+        NamespaceAttention attention = new NamespaceAttention(registry.storeHealth(), base.alarms(), diagnoses);
+        base.lifecycle().register(listeners.incidents()).start(registry, attention::causesOf);
         actions = new RegistryActions(
                 registry,
                 gateways.forwarding(),
@@ -168,7 +160,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 actions,
                 views,
                 diagnoses,
-                new NamespaceAttention(registry.storeHealth(), base.alarms(), diagnoses),
+                attention,
                 new QuotaUsage(
                         tenants.quotas(),
                         tenants.enrollment().collector(),
@@ -177,6 +169,8 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         api.nodePort.admission()::usage),
                 new AuditEvents(audit, listeners.events(), deletion::deletedUntil, diagnoses.names()),
                 listeners.lastHour(),
+                tenants.incidents(),
+                tenants.observedTime(),
                 Caffeine.newBuilder().weakKeys().build(),
                 new Object(),
                 () -> console()

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin;
 
+import com.google.common.collect.Maps;
 import io.rollcall.server.store.records.RecordStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,9 +36,9 @@ public final class FakeRecordStore implements RecordStore {
         failing = enabled;
     }
 
-    /** Returns all records as text. */
+    /** Returns all records as text, except for the history, which the gateway writes in the background. */
     synchronized String content() {
-        return records.toString();
+        return Maps.filterKeys(records, kind -> !kind.isHistory()).toString();
     }
 
     /**
@@ -70,12 +71,26 @@ public final class FakeRecordStore implements RecordStore {
 
     @Override
     public synchronized boolean commit(List<Change> changes) throws IOException {
+        // The history is written in the background, and must not use up the race that a test has prepared for a request.
+        if (changes.stream().anyMatch(change -> change.isWrite() && change.kind().isHistory())) {
+            return apply(changes);
+        }
         // A token's use is stored before its request is handled, whereas a race must follow the request's checks.
         if (!changes.stream().filter(Change::isWrite).map(Change::kind).toList().equals(List.of(Kind.API_TOKEN_USE))) {
             Runnable race = beforeNextCommit;
             beforeNextCommit = () -> {};
             race.run();
         }
+        if (!apply(changes)) {
+            return false;
+        }
+        Runnable fault = afterNextCommit;
+        afterNextCommit = () -> {};
+        fault.run();
+        return true;
+    }
+
+    private boolean apply(List<Change> changes) throws IOException {
         throwIfFailing();
         if (!changes.stream().allMatch(change -> Objects.equals(change.expected(), get(change.kind(), change.key())))) {
             return false;
@@ -83,9 +98,6 @@ public final class FakeRecordStore implements RecordStore {
         changes.stream()
                 .filter(Change::isWrite)
                 .forEach(change -> put(change.kind(), change.key(), change.replacement()));
-        Runnable fault = afterNextCommit;
-        afterNextCommit = () -> {};
-        fault.run();
         return true;
     }
 

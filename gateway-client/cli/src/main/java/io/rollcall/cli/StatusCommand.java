@@ -1,5 +1,8 @@
 package io.rollcall.cli;
 
+import java.util.stream.Stream;
+import java.util.Map;
+import java.time.Instant;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.client.ClusterView;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  rollcall status",
             "  rollcall status orders --wait 5m --nodes 3",
+            "  rollcall status --since 24h",
             "  rollcall status --credentials node --json"
         })
 final class StatusCommand extends EitherPortCommand.OnCluster {
@@ -56,9 +60,18 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
                     "Like --check, but also requires N ready nodes, because a new cluster is healthy with its first member.")
     private int minReady;
 
+    @Option(
+            names = "--since",
+            paramLabel = "DURATION",
+            description =
+                    "Instead of the present health, lists when clusters were down or degraded within this time, and why. Requires admin.json.")
+    private @Nullable Duration since;
+
     @Override
     public Integer call() throws InterruptedException {
-        if (wait == null) {
+        if (since != null) {
+            return listIncidents(since);
+        } else if (wait == null) {
             return show();
         }
         // The timeouts and retries of the requests could exceed the wait by more than a minute.
@@ -75,6 +88,27 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
         } finally {
             task.cancel(true);
         }
+    }
+
+    private int listIncidents(Duration period) {
+        Stream.concat(Stream.of("--check", "--wait", "--nodes").filter(this::isGiven), nodePortOption().stream())
+                .findFirst()
+                .ifPresent(option -> {
+                    throw new IllegalArgumentException(
+                            "--since lists past incidents with admin.json, and cannot be combined with " + option);
+                });
+        long nowSeconds = Instant.now().getEpochSecond();
+        Instant from = Instant.ofEpochSecond(Math.max(0, nowSeconds - period.toSeconds()));
+        JsonNode list = client().get((namespace().isPresent() ? path("incidents") : "/incidents") + "?from=" + from);
+        if (output.isJson()) {
+            list.path("incidents").forEach(incident -> output.json(Json.fields(incident)));
+        } else {
+            new StatusText(output).printIncidents(list, from);
+        }
+        if (list.path("has_older").asBoolean()) {
+            output.warn("older incidents are omitted; name a NAMESPACE to see all of its incidents", Map.of());
+        }
+        return ExitCode.OK;
     }
 
     private int show() throws InterruptedException {

@@ -1,5 +1,9 @@
 package io.rollcall.cli;
 
+import java.util.Locale;
+import java.time.format.DateTimeFormatter;
+import java.time.ZoneOffset;
+import java.time.Instant;
 import static io.rollcall.cli.AdminCommand.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +14,8 @@ import java.util.List;
 record StatusText(Output output) {
 
     private static final int MAX_NODES = 50;
+    private static final DateTimeFormatter CLOCK_TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     void printAll(JsonNode all) {
         output.table(
@@ -63,6 +69,36 @@ record StatusText(Output output) {
             output.line("and " + (nodes.size() - MAX_NODES) + " more, which 'rollcall node list' shows");
         }
         status.path("issues").forEach(this::printIssue);
+    }
+
+    void printIncidents(JsonNode list, Instant from) {
+        JsonNode incidents = list.path("incidents");
+        if (incidents.isEmpty()) {
+            output.line("No incidents.");
+        } else {
+            output.table(
+                    List.of("NAMESPACE", "HEALTH", "FROM (UTC)", "TO (UTC)", "CAUSE"),
+                    incidents.valueStream().map(StatusText::incidentRow).toList());
+        }
+        JsonNode recordedSince = list.path("recorded_since");
+        if (Instant.parse(recordedSince.asText()).isAfter(from)) {
+            output.note("The record is complete only from " + clockTime(recordedSince) + " UTC on.");
+        }
+    }
+
+    private static List<String> incidentRow(JsonNode incident) {
+        return List.of(
+                incident.path("namespace").asText("(all)"),
+                text(incident, "health"),
+                clockTime(incident.path("start")),
+                incident.hasNonNull("end") ? clockTime(incident.path("end")) : "now",
+                text(incident, "summary")
+                        + Formats.quotation(incident, "; node " + text(incident, "node") + " reports ")
+                        + (incident.hasNonNull("mute_reason") ? " (muted: " + text(incident, "mute_reason") + ")" : ""));
+    }
+
+    private static String clockTime(JsonNode time) {
+        return CLOCK_TIME.format(Instant.parse(time.asText()));
     }
 
     private void printIssue(JsonNode issue) {

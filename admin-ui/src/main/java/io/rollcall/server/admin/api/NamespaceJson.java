@@ -147,8 +147,6 @@ final class NamespaceJson {
                         history.leaders().stream().map(NamespaceJson::leader).toList())
                 .put("heartbeats", history.heartbeats().stream().toArray())
                 .put("heartbeat_age", seconds(history.heartbeatAgeMillis()))
-                .put("ready", history.ready().stream().toArray())
-                .put("not_ready", history.notReady().stream().toArray())
                 .put("joined", history.joined().stream().toArray())
                 .put("left", history.left().stream().toArray());
     }

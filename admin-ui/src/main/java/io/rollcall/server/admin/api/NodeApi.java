@@ -110,7 +110,6 @@ public record NodeApi(NodeActions actions) {
         json.put(
                 "connections",
                 report.connections().stream().map(NodeApi::connection).toList());
-        json.put("heartbeats", report.heartbeats());
     }
 
     private static JsonObject enrollment(IdentityRow row) {

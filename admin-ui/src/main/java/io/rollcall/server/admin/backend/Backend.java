@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.backend;
 
+import io.rollcall.server.tenant.incident.ObservedTime;
+import io.rollcall.server.tenant.incident.Incidents;
 import com.github.benmanes.caffeine.cache.Cache;
 import io.rollcall.server.access.transport.GrpcEndpoint;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -49,6 +51,8 @@ public record Backend(
         QuotaUsage quotaUsage,
         AuditEvents events,
         LastHour lastHour,
+        Incidents incidents,
+        ObservedTime observedTime,
         Cache<NamespaceState, NodeCells> cells,
         Object blockLock,
         Supplier<String> consoleAddress,

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend;
 
+import io.rollcall.server.registry.health.DuplicateAddresses;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.net.Host;
@@ -80,12 +81,30 @@ public final class NamespaceAttention {
         return cached.issues();
     }
 
-    private CachedResult find(NamespaceName name, ClusterHealth cluster, Inputs inputs, Instant now) {
+    /** Returns only the issues for which a cluster is down or degraded. The result is not cached. */
+    public List<Issue> causesOf(NamespaceName name, ClusterHealth cluster) {
+        return ofCluster(name, cluster, views.clock().instant()).stream()
+                .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
+                // The gateway may also refuse a node that the cluster does not expect.
+                .filter(issue -> !issue.cause().equals("refused")
+                        || issue.nodes().stream().anyMatch(id -> cluster.node(id).isPresent()))
+                .map(issue -> diagnoses.names().addTo(issue, name.value()))
+                .toList();
+    }
+
+    /** Returns the issues of {@link ClusterIssues}, in which a refusal replaces the silence that it has caused. */
+    private List<Issue> ofCluster(NamespaceName name, ClusterHealth cluster, Instant now) {
         var rules = new ClusterIssues(
-                name, cluster, inputs.policy(), node -> views.leases().lastSeen(name, node, now), now);
-        RefusedNodes refused = new RefusedNodes(diagnoses, name, cluster, inputs.refused());
+                name, cluster, views.policies().apply(name), node -> views.leases().lastSeen(name, node, now), now);
+        RefusedNodes refused =
+                new RefusedNodes(diagnoses, name, cluster, diagnoses.refusals().nodesOf(name));
         List<Issue> issues = new ArrayList<>(refused.issues(rules.severity()));
         issues.addAll(rules.find(refused.ids()));
+        return issues;
+    }
+
+    private CachedResult find(NamespaceName name, ClusterHealth cluster, Inputs inputs, Instant now) {
+        List<Issue> issues = ofCluster(name, cluster, now);
         ofClockSkew(name, inputs.skewed()).ifPresent(issues::add);
         inputs.alarms().forEach(alarm -> issues.add(of(alarm, "")));
         inputs.storeFailure().map(NamespaceAttention::ofUnwritableStore).ifPresent(issues::add);

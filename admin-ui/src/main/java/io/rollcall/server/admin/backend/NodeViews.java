@@ -34,7 +34,6 @@ public record NodeViews(
         Leases leases,
         LeaseSettings settings,
         LeaderClaims claims,
-        HeartbeatRecorder heartbeats,
         Connections connections,
         NodeCredentialMonitor credentials,
         Function<NamespaceName, BootstrapPolicy> policies,
@@ -65,8 +64,7 @@ public record NodeViews(
                 state.revision(),
                 node.timing().heartbeatInterval(),
                 node.timing().nodeTimeout(),
-                connections.of(new NodeCaller(namespace, node.id())),
-                heartbeats.of(namespace, node.id()));
+                connections.of(new NodeCaller(namespace, node.id())));
     }
 
     /** Returns the latest expiry among the certificates with which the node is connected to this gateway. */

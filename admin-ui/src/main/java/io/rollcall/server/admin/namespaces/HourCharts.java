@@ -54,7 +54,7 @@ public record HourCharts(
 
     /** Returns whether the namespace had any node during the recorded period. */
     public boolean hasNodes() {
-        return Samples.sum(List.of(history.ready(), history.notReady(), history.left()))
+        return Samples.sum(List.of(history.heartbeats(), history.joined(), history.left()))
                         .largest()
                 > 0;
     }
@@ -78,20 +78,6 @@ public record HourCharts(
 
     private Samples aligned(Samples samples) {
         return axis.align(samples, history.sampledAt(), interval);
-    }
-
-    public Sparkline ready() {
-        return Sparkline.of(
-                aligned(history.ready()), withHeadroom(expectedSamples().largest()));
-    }
-
-    public Sparkline expected() {
-        return Sparkline.of(
-                aligned(expectedSamples()), withHeadroom(expectedSamples().largest()));
-    }
-
-    private Samples expectedSamples() {
-        return Samples.sum(List.of(history.ready(), history.notReady()));
     }
 
     public Sparkline heartbeats() {

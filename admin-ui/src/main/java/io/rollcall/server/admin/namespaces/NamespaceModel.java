@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.namespaces;
 
 import io.rollcall.server.admin.view.FoldedEvents;
+import io.rollcall.server.admin.view.IncidentReport;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.page.ApiEquivalent;
@@ -36,6 +37,7 @@ public record NamespaceModel(
         List<QuotaReport> quotas,
         FoldedEvents changes,
         FleetMap map,
+        IncidentReport incidents,
         Optional<HourCharts> hour,
         boolean isManaged,
         Optional<String> idleStatus,

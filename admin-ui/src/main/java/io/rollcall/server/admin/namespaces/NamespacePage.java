@@ -22,10 +22,13 @@ import java.util.List;
 
 /**
  * Serves {@code /namespaces/{name}}, which shows a namespace's leader, node counts, issues, cluster diagram, latest
- * changes, quotas, charts and filtered node list.
+ * changes, quotas, incidents, charts and filtered node list.
  */
 public record NamespacePage(Pages pages, Clock clock) {
     private static final int MAX_CHANGES = 5;
+
+    /** Covers all of a namespace's stored incidents, and all stored gaps. */
+    private static final int MAX_PERIODS = 100;
 
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}", ctx -> {
@@ -49,6 +52,7 @@ public record NamespacePage(Pages pages, Clock clock) {
                         .foldedEvents(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKinds(EventKind.ACTIVITY)),
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), overview),
+                facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(Viewer::noSuchNamespace),
                 overview.history(name)
                         .map(hour ->
                                 HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),
@@ -68,7 +72,7 @@ public record NamespacePage(Pages pages, Clock clock) {
                 // The node grid's data is a separate part of the page, so that a refresh can update the data
                 // without replacing the canvas element on which the grid is drawn.
                 new Part("namespace-cells", "fleet/cells.jte", model.map()),
-                new Part("namespace-hour", "namespace/hour.jte", model),
+                new Part("namespace-history", "namespace/history.jte", model),
                 new Part("namespace-side", "namespace/side.jte", model),
                 new Part("namespace-xds", "namespace/xds.jte", facade.reports().xds(name)));
     }

@@ -159,16 +159,6 @@ public record NodeModel(
                 : Optional.of(hosts.get(hosts.size() - 1));
     }
 
-    public HeartbeatStrip strip() {
-        return HeartbeatStrip.of(report.orElseThrow(), now);
-    }
-
-    /** Returns the time at which the lease expired, or will expire without another heartbeat. */
-    public Instant leaseExpiry() {
-        NodeReport details = report.orElseThrow();
-        return now.minus(details.node().heartbeatAge()).plus(details.nodeTimeout());
-    }
-
     /** Returns the metadata ordered by key. A supervisor's status is quoted, because it could pass for the gateway's own text. */
     public TreeMap<String, String> metadata() {
         TreeMap<String, String> metadata =

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Serves {@code /}, which shows issues, totals, the fleet map (a grid with one cell per node) and the leaders of the
+ * Serves {@code /}, which shows issues, totals, incidents, the fleet map (a grid with one cell per node) and the leaders of the
  * last hour.
  */
 public record OverviewPage(Pages pages, Clock clock) {
@@ -58,6 +58,7 @@ public record OverviewPage(Pages pages, Clock clock) {
                         "overview/next.jte",
                         GettingStarted.of(viewer, namespaces, gateway.address(), backup)),
                 new Part("overview-totals", "overview/totals.jte", totals),
+                new Part("overview-incidents", "overview/incidents.jte", RecentIncidents.of(facade.incidents(), now)),
                 // A refresh never replaces the container of the node grid. A refresh replaces only the data in
                 // the "overview-cells" element, which fleet.js then draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),

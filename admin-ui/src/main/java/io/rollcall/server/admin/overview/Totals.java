@@ -18,14 +18,12 @@ import java.util.stream.IntStream;
 /**
  * The numbers at the top of the overview.
  *
- * @param notReadyHistory the number of expected nodes that were not ready at each sampling time in the last hour
  * @param heartbeats the number of heartbeats in each interval, summed over all namespaces
  * @param showsLatency whether the user may see the call latency, which covers all namespaces
  * @param backup the last backup, or empty if the user may not see it
  */
 public record Totals(
         List<NamespaceSummary> namespaces,
-        Samples notReadyHistory,
         Samples heartbeats,
         GatewayHistory gateway,
         boolean showsLatency,
@@ -39,7 +37,6 @@ public record Totals(
             Optional<BackupView> backup) {
         return new Totals(
                 namespaces,
-                Samples.sum(histories.stream().map(NamespaceHistory::notReady).toList()),
                 Samples.sum(histories.stream().map(NamespaceHistory::heartbeats).toList()),
                 gateway,
                 showsLatency,
@@ -68,11 +65,6 @@ public record Totals(
 
     public int nodes() {
         return namespaces.stream().mapToInt(NamespaceSummary::nodes).sum();
-    }
-
-    /** The range is at least 5% of the nodes, so that a few missing nodes in a large fleet do not look like an outage. */
-    public Sparkline notReadyLine() {
-        return Sparkline.of(notReadyHistory, Math.max(Math.max(1, nodes() / 20), notReadyHistory.largest()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.page;
 
 import java.time.LocalDateTime;
+import java.time.LocalDate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -27,6 +28,9 @@ public final class Formats {
 
     private static final DateTimeFormatter TIME_OF_DAY =
             DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZONE);
+
+    private static final DateTimeFormatter DAY =
+            DateTimeFormatter.ofPattern("MM-dd", Locale.ROOT).withZone(ZONE);
 
     private Formats() {}
 
@@ -119,6 +123,12 @@ public final class Formats {
     /** Formats the time of day in UTC, such as "14:02". */
     public static String timeOfDay(Instant instant) {
         return TIME_OF_DAY.format(instant);
+    }
+
+    /** Formats the time of day, such as "14:02". Adds the date, as in "12-18 14:02", if it is not that of {@code near}. */
+    public static String clockTime(Instant instant, Instant near) {
+        boolean isSameDay = LocalDate.ofInstant(instant, ZONE).equals(LocalDate.ofInstant(near, ZONE));
+        return (isSameDay ? "" : DAY.format(instant) + " ") + timeOfDay(instant);
     }
 
     /** Formats an instant, such as "2026-11-23 14:02:11 UTC". */

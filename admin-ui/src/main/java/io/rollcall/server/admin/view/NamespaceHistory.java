@@ -12,8 +12,6 @@ import java.util.OptionalInt;
  * @param heartbeats the number of heartbeats accepted in each interval
  * @param heartbeatAgeMillis the 99th percentile of the nodes' heartbeat ages (the time since the last heartbeat),
  *     measured at the end of each interval. Failed nodes are excluded. A sample is -1 if there was no node to measure.
- * @param ready the number of ready nodes at the end of each interval
- * @param notReady the number of expected nodes in any other state at the end of each interval
  * @param joined the number of nodes that joined in each interval
  * @param left the number of nodes that left in each interval; a node that registers again counts as both leaving and
  *     joining
@@ -23,8 +21,6 @@ public record NamespaceHistory(
         List<LeaderSpan> leaders,
         Samples heartbeats,
         Samples heartbeatAgeMillis,
-        Samples ready,
-        Samples notReady,
         Samples joined,
         Samples left) {
 

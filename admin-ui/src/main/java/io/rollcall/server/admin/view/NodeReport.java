@@ -9,7 +9,6 @@ import java.util.List;
  * The current details of a node.
  *
  * @param connections the node's open connections, oldest first
- * @param heartbeats the recorded heartbeats
  */
 public record NodeReport(
         NodeView node,
@@ -17,8 +16,7 @@ public record NodeReport(
 
         Duration heartbeatInterval,
         Duration nodeTimeout,
-        List<ConnectionInfo> connections,
-        Heartbeats heartbeats) {
+        List<ConnectionInfo> connections) {
     public NodeReport {
         connections = List.copyOf(connections);
     }

@@ -133,6 +133,10 @@ public final class AdminFacade {
         return new ReportsFacade(backend, access);
     }
 
+    public IncidentFacade incidents() {
+        return new IncidentFacade(backend, access);
+    }
+
     public RegistryFacade actions() {
         return new RegistryFacade(backend.actions(), access);
     }

@@ -52,10 +52,7 @@ public final class ReportsFacade {
                 .orElse(List.of());
     }
 
-    /**
-     * Returns a node's details, or empty if the node is not in the registry. As a side effect, the gateway records the
-     * arrival times of the node's heartbeats for the next hour, so that the node's page can chart them.
-     */
+    /** Returns a node's details, or empty if the node is not in the registry. */
     public Optional<NodeReport> node(String namespace, int id) {
         return find(namespace).flatMap(found -> {
             NamespaceState state = found.state();

@@ -204,6 +204,34 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
         default: {$ref: "#/components/responses/Error"}
 
+  /incidents:
+    get:
+      operationId: listIncidents
+      tags: [namespaces]
+      summary: List the incidents of all namespaces, newest first
+      parameters:
+        - $ref: "#/components/parameters/incidentsFrom"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/IncidentList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/incidents:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: listNamespaceIncidents
+      tags: [namespaces]
+      summary: List the incidents of a namespace, newest first
+      parameters:
+        - $ref: "#/components/parameters/incidentsFrom"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/IncidentList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
   /namespaces/{name}/history:
     parameters:
       - $ref: "#/components/parameters/namespace"
@@ -383,7 +411,7 @@ paths:
     get:
       operationId: getNode
       tags: [nodes]
-      summary: Get a node with its connections and heartbeats
+      summary: Get a node with its connections
       responses:
         "200":
           description: OK
@@ -790,6 +818,11 @@ components:
       description: An API token. A console session is also accepted, but only for GET requests.
 
   parameters:
+    incidentsFrom:
+      name: from
+      in: query
+      schema: {type: string, format: date-time}
+      description: Lists only the incidents that lasted beyond this time.
     namespace: {name: name, in: path, required: true, schema: {type: string}}
     nodeId: {name: id, in: path, required: true, schema: {type: integer, minimum: 0}}
     nodeState:
@@ -1428,9 +1461,35 @@ components:
           description: >-
             A revoked node's join token, if it was still usable. It is revoked too, because the node could use it to
             enroll under another id.
+    IncidentList:
+      type: object
+      required: [recorded_since, has_older, incidents]
+      properties:
+        recorded_since:
+          type: string
+          format: date-time
+          description: Before this time, the absence of an incident means nothing.
+        has_older: {type: boolean, description: Whether more than 1000 incidents match.}
+        incidents: {type: array, items: {$ref: "#/components/schemas/Incident"}}
+    Incident:
+      type: object
+      required: [namespace, health, start, end, cause, summary, node, message, mute_reason]
+      properties:
+        namespace: {type: [string, "null"], description: "Null if the health is unknown, which applies to all namespaces."}
+        health:
+          type: string
+          enum: [down, degraded, unknown]
+          description: The health is unknown for a time in which no gateway could record incidents.
+        start: {type: string, format: date-time}
+        end: {type: [string, "null"], format: date-time, description: Null while the incident lasts.}
+        cause: {type: string, description: "The cause of the first issue, or not_observed."}
+        summary: {type: string}
+        node: {type: [integer, "null"], description: The node from which the message comes.}
+        message: {type: string, description: "A node's own text, or empty. Show it only as a quotation."}
+        mute_reason: {type: [string, "null"], description: Set if the incident began during a mute.}
     History:
       type: object
-      required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, ready, not_ready, joined, left]
+      required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, joined, left]
       properties:
         interval: {type: number, description: The time between two samples.}
         sampled_at: {type: string, format: date-time, description: The time of the last sample in each list.}
@@ -1440,8 +1499,6 @@ components:
           type: array
           items: {type: [number, "null"]}
           description: The 99th percentile of the time since each node's last heartbeat.
-        ready: {type: array, items: {type: integer}}
-        not_ready: {type: array, items: {type: integer}, description: The number of expected nodes in any other state.}
         joined: {type: array, items: {type: integer}}
         left: {type: array, items: {type: integer}}
     LeaderSpan:
@@ -1561,7 +1618,6 @@ components:
         revision: {type: integer, format: int64}
         incarnation: {type: string, description: An unsigned 64-bit number.}
         connections: {type: array, items: {$ref: "#/components/schemas/Connection"}}
-        heartbeats: {$ref: "#/components/schemas/Heartbeats"}
     Connection:
       type: object
       required: [from, certificate, token]
@@ -1586,12 +1642,6 @@ components:
       properties:
         id: {type: string}
         expires_at: {type: string, format: date-time}
-    Heartbeats:
-      type: object
-      required: [since, times]
-      properties:
-        since: {type: string, format: date-time}
-        times: {type: array, items: {type: string, format: date-time}}
     JoinProgress:
       type: object
       required: [connected, steps]

@@ -114,7 +114,7 @@ public final class Gateway implements AutoCloseable {
                 audit::recordLockout,
                 store.freshness());
 
-        adminListeners = new AdminPart.Listeners(changes, cluster, clock);
+        adminListeners = new AdminPart.Listeners(base, changes, cluster, tenants);
         List<RegistryListener> listeners = new ArrayList<>(
                 List.of(quotas.budget(), access.nodeCredentials(), audit.lastRefusals(), audit.namespaces()));
         listeners.addAll(adminListeners.all());

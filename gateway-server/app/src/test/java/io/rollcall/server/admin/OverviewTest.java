@@ -185,7 +185,7 @@ class OverviewTest extends GatewayConsoleTest {
         signIn();
         fixture.join("alpha", failed(31));
         fixture.gateway.sample(1);
-        assertThat(browser.get("/").body()).contains(">Expired<", "Peak: 1 not ready");
+        assertThat(browser.get("/").body()).contains(">Expired<");
     }
 
     @Test
@@ -197,8 +197,8 @@ class OverviewTest extends GatewayConsoleTest {
         JsonNode history = new ObjectMapper()
                 .readTree(browser.get("/api/v1/namespaces/alpha/history").body());
         assertThat(history.get("interval").asDouble()).isEqualTo(10);
-        assertThat(history.get("ready")).hasSize(360);
-        assertThat(history.get("ready").get(359).asInt()).isEqualTo(10);
+        assertThat(history.get("heartbeats")).hasSize(360);
+        assertThat(history.get("heartbeats").get(359).asInt()).isEqualTo(100);
         assertThat(history.get("heartbeat_age").get(205).asDouble()).isEqualTo(4.1);
         assertThat(history.get("left").size()).isEqualTo(360);
         assertThat(Instant.parse(history.get("sampled_at").asText())).isBeforeOrEqualTo(Instant.now());

@@ -86,6 +86,6 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
                     .isIn(200, 202);
         }
         Waiting.await().until(() -> registry.damaged().isEmpty());
-        assertThat(store.content()).doesNotContain("restriction");
+        assertThat(store.content() + fixture.records(Kind.INCIDENTS)).doesNotContain("restriction");
     }
 }

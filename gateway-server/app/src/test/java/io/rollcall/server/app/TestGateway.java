@@ -112,9 +112,6 @@ public final class TestGateway implements AutoCloseable {
             gateway.adminListeners
                     .lastHour()
                     .sample(
-                            name -> Optional.of(new ClusterHealth(
-                                    gateway.nodes.registry().of(name).state(),
- true, gateway.nodes.registry().clock().instant())),
                             name -> 100,
                             name -> 4_100,
                             () -> 1_700);

@@ -1,5 +1,9 @@
 package io.rollcall.server.tenant;
 
+import io.rollcall.server.tenant.incident.ObservedTime;
+import io.rollcall.server.tenant.incident.Incidents;
+import io.rollcall.server.tenant.state.Namespaces;
+import java.util.List;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -32,6 +36,8 @@ public record TenantPart(
         TrustPolicies policies,
         Enrollment enrollment,
         Mutes mutes,
+        Incidents incidents,
+        ObservedTime observedTime,
         NamespaceImport imports) {
     /** @throws IOException if the store or the master key cannot be read */
     public static TenantPart load(
@@ -58,8 +64,11 @@ public record TenantPart(
         // The import comes first, so that no record is served that the file has replaced or removed since the last run.
         NamespaceImport imports = new NamespaceImport(base.config(), enrollment.editor(), loader, reports);
         enrollment.served().update();
-        Mutes mutes = new Mutes(records, enrollment.state().namespaces().records(), base::changed, base.clock());
-        return new TenantPart(records, quotas, blocklist, policies, enrollment, mutes, imports);
+        Namespaces namespaces = enrollment.state().namespaces().records();
+        Mutes mutes = new Mutes(records, namespaces, base::changed, base.clock());
+        Incidents incidents = new Incidents(records, namespaces, budget);
+        return new TenantPart(
+                records, quotas, blocklist, policies, enrollment, mutes, incidents, new ObservedTime(records), imports);
     }
 
     /**
@@ -71,6 +80,6 @@ public record TenantPart(
         registry.refuseCallers(policies::isRevoked);
         registry.describeMachines(enrollment.state()::machine);
         enrollment.collector().attach(registry);
-        return new DeletionService(base, records, registry, cluster, enrollment, blocklist, mutes);
+        return new DeletionService(base, records, registry, cluster, enrollment, blocklist, List.of(mutes::remove, incidents::remove));
     }
 }

@@ -114,16 +114,9 @@ class ConsoleIT {
             NodeCalls.reportLeader(second, 2, INCARNATION, 2);
             assertThat(leader).hasAttribute("data-node-id", "2");
 
-            // Open the detail page of a node that is still running. A heartbeat is recorded once it has an age.
-            gateway.elapse(Duration.ofSeconds(1));
+            // Open the detail page of a node that is still running.
             page.navigate(gateway.consoleUrl() + "/namespaces/alpha/nodes/2");
             assertThat(page.getByTestId("credentials")).containsText("/ns/alpha/node/2");
-            // The gateway starts recording a node's heartbeat history only when the node's page is first visited.
-            for (int ticks = 2; ticks <= 3; ticks++) {
-                NodeCalls.heartbeat(second, 2, INCARNATION);
-                gateway.elapse(Duration.ofSeconds(1));
-                assertThat(page.getByTestId("heartbeats").locator(".tick")).hasCount(ticks);
-            }
             ConsoleBrowser.screenshot(page, "node-light");
             page.navigate(gateway.consoleUrl() + "/events?namespace=alpha&kind=change&node=1");
             assertThat(page.locator("main"))

@@ -156,9 +156,6 @@ class NamespaceDeletionIT {
             api.ok("POST /certificates/block", "{'member': 'beta/node/9', 'serial': '1F', 'reason': 'a test'}");
             xds.reject(xds.subscribe(AdsClient.CLUSTERS).next(), "old secret");
             await().until(() -> api.ok("GET /namespaces/alpha").toString().contains("old secret"));
-            String recordedSince = api.ok("GET /namespaces/alpha/nodes/3")
-                    .at("/heartbeats/since")
-                    .asText();
 
             TenantFiles.write(files.yaml, files.withoutAlpha());
             gateway.sendSighup();
@@ -176,10 +173,6 @@ class NamespaceDeletionIT {
                     .contains("beta/")
                     .doesNotContain("alpha/");
             assertThat(api.ok("GET /namespaces/alpha").toString()).doesNotContain("old secret");
-            assertThat(api.ok("GET /namespaces/alpha/nodes/3")
-                            .at("/heartbeats/since")
-                            .asText())
-                    .isNotEqualTo(recordedSince);
         }
     }
 

@@ -82,14 +82,12 @@ public final class LastHour implements RegistryListener {
      * @param latencyMicros returns the p99 call latency of this interval, as in {@link GatewayHistory#latencyMicros}
      */
     public void sample(
-            Function<NamespaceName, Optional<ClusterHealth>> health,
             ToLongFunction<NamespaceName> heartbeats,
             ToIntFunction<NamespaceName> heartbeatAgeMillis,
             IntSupplier latencyMicros) {
         Instant now = clock.instant();
-        hours.forEach((name, hour) -> health.apply(name)
-                .ifPresent(cluster -> hour.sample(
-                        cluster, (int) heartbeats.applyAsLong(name), heartbeatAgeMillis.applyAsInt(name), now)));
+        hours.forEach((name, hour) ->
+                hour.sample((int) heartbeats.applyAsLong(name), heartbeatAgeMillis.applyAsInt(name), now));
         synchronized (latencySamples) {
             latencySamples.add(latencyMicros.getAsInt());
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * microseconds at most.
  */
 final class NamespaceHour {
-    private static final int RINGS = 6;
+    private static final int RINGS = 4;
 
     /**
      * The approximate memory usage of one instance, in bytes. Each ring buffer of samples is counted twice, because the
@@ -26,8 +26,6 @@ final class NamespaceHour {
     private final LeaderSpans leaders = new LeaderSpans();
     private final SampleRing heartbeats = new SampleRing();
     private final SampleRing heartbeatAge = new SampleRing();
-    private final SampleRing ready = new SampleRing();
-    private final SampleRing notReady = new SampleRing();
     private final SampleRing joined = new SampleRing();
     private final SampleRing left = new SampleRing();
     private NamespaceState state;
@@ -83,11 +81,9 @@ final class NamespaceHour {
      * @param heartbeatAgeMillis the 99th percentile, across the namespace's nodes, of the time since each node's last
      *     heartbeat; see {@link NamespaceHistory#heartbeatAgeMillis}
      */
-    synchronized void sample(ClusterHealth cluster, int heartbeatCount, int heartbeatAgeMillis, Instant now) {
+    synchronized void sample(int heartbeatCount, int heartbeatAgeMillis, Instant now) {
         heartbeats.add(heartbeatCount);
         heartbeatAge.add(heartbeatAgeMillis);
-        ready.add(cluster.ready());
-        notReady.add(cluster.expected() - cluster.ready());
         joined.add(joinedSinceSample);
         left.add(leftSinceSample);
         joinedSinceSample = 0;
@@ -105,8 +101,6 @@ final class NamespaceHour {
                     leaders.all(),
                     heartbeats.samples(),
                     heartbeatAge.samples(),
-                    ready.samples(),
-                    notReady.samples(),
                     joined.samples(),
                     left.samples());
             snapshot = history;

@@ -32,25 +32,23 @@ class LastHourTest {
     private final LastHour hour = new LastHour(clock);
 
     @Test
-    void samples_countHeartbeatsOfTheInterval_andNodesByState() {
+    void samples_countHeartbeatsOfTheInterval_andTheirAge() {
         SynchronousNamespace nodes = new SynchronousNamespace();
         nodes.register(1, 11);
         nodes.register(2, 22);
         nodes.register(3, 33);
         hour.begin(ALPHA, nodes.state(), List.of());
         nodes.history().clear();
-        hour.sample(health(nodes.state()), namespace -> 30, namespace -> 4_200, () -> 1_800);
+        hour.sample(namespace -> 30, namespace -> 4_200, () -> 1_800);
         nodes.suspect(2);
         nodes.expire(3);
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(health(nodes.state()), namespace -> 22, namespace -> 9_100, () -> -1);
+        hour.sample(namespace -> 22, namespace -> 9_100, () -> -1);
 
         NamespaceHistory alpha = hour.of(ALPHA).orElseThrow();
         assertThat(alpha.heartbeats()).isEqualTo(Samples.of(30, 22));
         assertThat(alpha.heartbeatAgeMillis()).isEqualTo(Samples.of(4_200, 9_100));
         assertThat(alpha.sampledAt()).isEqualTo(START);
-        assertThat(alpha.ready()).isEqualTo(Samples.of(3, 1));
-        assertThat(alpha.notReady()).isEqualTo(Samples.of(0, 2));
         assertThat(hour.ofGateway().latencyMicros()).isEqualTo(Samples.of(1_800, -1));
     }
 
@@ -71,11 +69,11 @@ class LastHourTest {
         nodes.recover(1);
         nodes.expire(3);
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(health(NamespaceState.empty(START)), namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
         nodes.forget(3);
         nodes.decide(new RemoveStoppedNode(NodeId.of(3)));
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(health(NamespaceState.empty(START)), namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
 
         assertThat(hour.of(ALPHA).orElseThrow().joined()).isEqualTo(Samples.of(2, 0));
         assertThat(hour.of(ALPHA).orElseThrow().left()).isEqualTo(Samples.of(2, 0));
@@ -95,7 +93,7 @@ class LastHourTest {
         for (int i = 1; i <= 400; i++) {
             int total = i * i;
             moveTo(START.plus(LastHour.INTERVAL.multipliedBy(i)));
-            hour.sample(health(NamespaceState.empty(START)), namespace -> total, namespace -> 0, () -> 1);
+            hour.sample(namespace -> total, namespace -> 0, () -> 1);
         }
         Samples heartbeats = hour.of(ALPHA).orElseThrow().heartbeats();
         assertThat(heartbeats.size()).isEqualTo(360);
@@ -115,7 +113,7 @@ class LastHourTest {
         // Advance the clock until the first two leadership periods are more than an hour in the past, so they are
         // dropped. The third period ended less than an hour ago and is kept.
         moveTo(START.plusSeconds(3_725));
-        hour.sample(health(NamespaceState.empty(START)), namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
         assertThat(leaders()).containsExactly("120 none@7", "130 4@8");
     }
 
@@ -158,7 +156,7 @@ class LastHourTest {
         }
         full.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
         full.begin(BETA, stateWithLeader(0, 0, START), List.of());
-        full.sample(health(NamespaceState.empty(START)), namespace -> 1, namespace -> 0, () -> 0);
+        full.sample(namespace -> 1, namespace -> 0, () -> 0);
         assertThat(full.of(ALPHA)).isPresent();
         assertThat(full.of(BETA)).isEmpty();
         assertThat(full.ofGateway().excludedNamespaces()).isOne();
@@ -198,9 +196,5 @@ class LastHourTest {
 
     private void moveTo(Instant time) {
         clock.advance(Duration.between(clock.instant(), time));
-    }
-
-    private static Function<NamespaceName, Optional<ClusterHealth>> health(NamespaceState state) {
-        return namespace -> Optional.of(new ClusterHealth(state, true, Instant.EPOCH));
     }
 }

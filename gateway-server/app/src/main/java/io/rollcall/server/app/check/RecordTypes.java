@@ -1,5 +1,7 @@
 package io.rollcall.server.app.check;
 
+import io.rollcall.server.tenant.incident.ObservedTime;
+import io.rollcall.server.tenant.incident.IncidentLog;
 import io.rollcall.server.tenant.state.Mute;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.ApiToken;
@@ -42,6 +44,8 @@ public final class RecordTypes {
             case ENROLLED_KEY -> Optional.of(EnrolledKey.class);
             case NAMESPACE_DELETION -> Optional.of(NamespaceDeletion.class);
             case MUTE -> Optional.of(Mute.class);
+            case INCIDENTS -> Optional.of(IncidentLog.class);
+            case OBSERVED_TIME -> Optional.of(ObservedTime.Span.class);
             case UPTIME -> Optional.of(Uptime.Running.class);
             case RESTORE -> Optional.of(RestoreRecord.class);
             case METRICS_TOKEN -> Optional.of(String.class);

@@ -90,7 +90,11 @@ public final class NamespaceBudget {
 
     /** Reserves nothing, so concurrent requests can exceed the budget by one record each. */
     public boolean hasRoomForRecord() {
-        return records.hasRoom(RECORD_BYTES);
+        return hasRoomForRecords(RECORD_BYTES);
+    }
+
+    public boolean hasRoomForRecords(long bytes) {
+        return records.hasRoom(bytes);
     }
 
     synchronized void setServed(boolean served) {

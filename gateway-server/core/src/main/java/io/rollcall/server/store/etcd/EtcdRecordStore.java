@@ -81,7 +81,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         }
 
         void watch() {
-            cursor.advance(nextRevision - 1, nextRevision - 1);
+            advancePastChange(nextRevision - 1);
             watchHandle = etcd.watch(prefix, nextRevision, this);
         }
 
@@ -103,8 +103,11 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
             for (Event event : events) {
                 report(name(event.getKv()), event.getType() == Event.EventType.PUT ? json(event.getKv()) : null);
             }
-            long latest = events.get(events.size() - 1).getKv().getModRevision();
-            cursor.advance(latest, latest);
+            advancePastChange(events.get(events.size() - 1).getKv().getModRevision());
+        }
+
+        private void advancePastChange(long revision) {
+            cursor.advance(revision, kind.isHistory() ? 0 : revision);
         }
 
         @Override

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  *   GATEWAY_CA          accepted             ─▶ the id of the CA of the server certificate
  *   UPTIME              latest               ─▶ {"at": the time at which a gateway was last running}
  *   RESTORE             latest               ─▶ {"time": …, "user": "rollcall", …}
+ *   INCIDENTS           alpha                ─▶ {"incidents": [{"down": true, "start": …}, …], …}
+ *   OBSERVED_TIME       MILLISECONDS         ─▶ {"from": …, "until": when a gateway last recorded incidents}
  * </pre>
  *
  * <p>Records are JSON that the storage engines treat as opaque, so a new kind of record needs no engine change.
@@ -72,7 +74,9 @@ public interface RecordStore {
         METRICS_TOKEN(Scope.GATEWAY),
         UPTIME(Scope.GATEWAY),
         GATEWAY_CA(Scope.GATEWAY),
-        RESTORE(Scope.GATEWAY);
+        RESTORE(Scope.GATEWAY),
+        INCIDENTS(Scope.NAMESPACE),
+        OBSERVED_TIME(Scope.GATEWAY);
 
         private enum Scope {
             GATEWAY,
@@ -88,6 +92,11 @@ public interface RecordStore {
         /** Returns whether each record belongs to one namespace, whose name is the first segment of the key. */
         public boolean belongsToNamespace() {
             return scope == Scope.NAMESPACE;
+        }
+
+        /** Returns whether the records only describe the past, so that a gateway which lacks one may keep serving (R2). */
+        public boolean isHistory() {
+            return this == INCIDENTS || this == OBSERVED_TIME;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.deletion;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Sets;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
@@ -17,7 +18,6 @@ import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.Mutes;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.NamespaceDeletion.Completion;
 import io.rollcall.server.tenant.state.Namespaces;
@@ -70,6 +70,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
      * Stops serving the namespaces that are being deleted or have a damaged record. All other records of namespaces
      * must already have been loaded, so that their damage is known.
      *
+     * @param otherKinds the records that are deleted with a namespace, in addition to its blocks
      * @throws IOException if the store is unreadable or corrupt
      */
     public DeletionService(
@@ -79,7 +80,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             Cluster cluster,
             Enrollment enrollment,
             CertificateBlocklist blocklist,
-            Mutes mutes)
+            List<NamespaceRecords> otherKinds)
             throws IOException {
         deletions = new Deletions(base, records, registry, cluster.audit());
         Namespaces namespaces = enrollment.state().namespaces().records();
@@ -91,10 +92,11 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         clock = base.clock();
         this.registry = registry;
         alarms = base.alarms();
-        kinds = List.of(
-                blocklist::removeAll,
-                mutes::remove,
-                (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
+        kinds = ImmutableList.<NamespaceRecords>builder()
+                .add(blocklist::removeAll)
+                .addAll(otherKinds)
+                .add((namespace, conditions) -> records.discardAll(new NamespaceName(namespace)))
+                .build();
 
         idle = new IdleCollector(
                 base, enrollment.state(), registry, deleter, cluster.audit(), this::havePeersPublished);

@@ -1,0 +1,64 @@
+package io.rollcall.server.admin.chart;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.server.admin.view.IncidentReport;
+import io.rollcall.server.registry.health.Health;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A namespace's last day as one bar. Positions are percentages of the bar's width.
+ *
+ * @param recordedFrom the position before which nothing was recorded
+ * @param marks in the order of drawing, so that a short outage is not hidden by a neighbor
+ */
+public record IncidentStrip(TimeAxis axis, double recordedFrom, List<Mark> marks) {
+    /** The period that the strip and the overview's list of incidents cover. */
+    public static final Duration LENGTH = Duration.ofHours(24);
+
+    /** The axis advances in steps, so that a refresh usually finds the strip unchanged. */
+    private static final Duration STEP = Duration.ofMinutes(5);
+
+    private static final Duration TICK_INTERVAL = Duration.ofHours(6);
+
+    /** A period of a minute would otherwise be narrower than a pixel. */
+    private static final double MIN_WIDTH = 0.6;
+
+    /** A label that is closer than this to an end of the axis would be cut off. */
+    private static final double LABEL_MARGIN = 6;
+
+    public record Mark(IncidentReport.Period period, double x, double width) {}
+
+    public static IncidentStrip of(IncidentReport report, Instant now) {
+        Instant end = roundUp(now, STEP);
+        TimeAxis axis = new TimeAxis(end.minus(LENGTH), end);
+        List<Mark> marks = report.periods().stream()
+                .filter(period -> period.lastsBeyond(axis.start()))
+                .sorted(Comparator.<IncidentReport.Period, Health>comparing(IncidentReport.Period::health)
+                        .reversed())
+                .map(period -> mark(period, axis))
+                .toList();
+        return new IncidentStrip(axis, axis.percent(Comparators.max(report.recordedSince(), axis.start())), marks);
+    }
+
+    private static Mark mark(IncidentReport.Period period, TimeAxis axis) {
+        double x = Math.min(axis.percent(period.start()), 100 - MIN_WIDTH);
+        double width = axis.percent(period.end().orElse(axis.end())) - x;
+        return new Mark(period, x, Math.max(MIN_WIDTH, Math.round(10 * width) / 10.0));
+    }
+
+    /** Returns the full hours that are labeled. */
+    public List<Instant> ticks() {
+        return Stream.iterate(
+                        roundUp(axis.start(), TICK_INTERVAL), axis.end()::isAfter, tick -> tick.plus(TICK_INTERVAL))
+                .filter(tick -> axis.percent(tick) > LABEL_MARGIN && axis.percent(tick) < 100 - LABEL_MARGIN)
+                .toList();
+    }
+
+    private static Instant roundUp(Instant time, Duration step) {
+        return Instant.ofEpochSecond((time.getEpochSecond() / step.toSeconds() + 1) * step.toSeconds());
+    }
+}

@@ -1,0 +1,15 @@
+package io.rollcall.server.admin.overview;
+
+import io.rollcall.server.admin.chart.IncidentStrip;
+import io.rollcall.server.admin.view.IncidentReport;
+import io.rollcall.server.admin.viewer.IncidentFacade;
+import java.time.Instant;
+
+/** The model of the overview's list of the last day's incidents in all of the user's namespaces. */
+public record RecentIncidents(IncidentReport report, Instant now) {
+    private static final int MAX_PERIODS = 30;
+
+    static RecentIncidents of(IncidentFacade incidents, Instant now) {
+        return new RecentIncidents(incidents.ofAll(now.minus(IncidentStrip.LENGTH), MAX_PERIODS), now);
+    }
+}

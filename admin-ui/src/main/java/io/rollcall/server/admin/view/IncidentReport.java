@@ -1,0 +1,64 @@
+package io.rollcall.server.admin.view;
+
+import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.tenant.incident.Incident;
+import io.rollcall.server.tenant.incident.ObservedTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The incidents of one or several namespaces, together with the times at which no gateway could record any (H5).
+ *
+ * @param periods ordered by their start, newest first
+ * @param hasOlder whether further periods match, which the limit has excluded
+ * @param recordedSince the time before which the absence of a period means nothing
+ */
+public record IncidentReport(List<Period> periods, boolean hasOlder, Instant recordedSince) {
+
+    /**
+     * @param namespace empty if the health is unknown, which applies to all namespaces
+     * @param health down, degraded or unknown
+     * @param end empty while the period lasts
+     * @param cause a code, such as the cause of an issue
+     * @param muteReason the reason of the mute during which the period began
+     */
+    public record Period(
+            Optional<String> namespace,
+            Health health,
+            Instant start,
+            Optional<Instant> end,
+            String cause,
+            String summary,
+            Optional<Incident.Quotation> quotation,
+            Optional<String> muteReason) {
+
+        public static Period of(String namespace, Incident incident) {
+            return new Period(
+                    Optional.of(namespace),
+                    incident.health(),
+                    incident.start(),
+                    Optional.ofNullable(incident.end()),
+                    incident.cause().code(),
+                    incident.cause().summary(),
+                    Optional.ofNullable(incident.cause().quotation()),
+                    Optional.ofNullable(incident.muteReason()));
+        }
+
+        public static Period of(ObservedTime.Gap gap) {
+            return new Period(
+                    Optional.empty(),
+                    Health.UNKNOWN,
+                    gap.from(),
+                    Optional.ofNullable(gap.until()),
+                    "not_observed",
+                    "no gateway was running with a working store",
+                    Optional.empty(),
+                    Optional.empty());
+        }
+
+        public boolean lastsBeyond(Instant time) {
+            return end.orElse(Instant.MAX).isAfter(time);
+        }
+    }
+}

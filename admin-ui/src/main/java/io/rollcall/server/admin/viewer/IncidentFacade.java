@@ -1,0 +1,68 @@
+package io.rollcall.server.admin.viewer;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.view.IncidentReport;
+import io.rollcall.server.admin.view.IncidentReport.Period;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.tenant.incident.IncidentLog;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The part of {@link AdminFacade} for the recorded incidents (H5). Never blocks. */
+public final class IncidentFacade {
+    private final Backend backend;
+    private final RoleBindings access;
+
+    IncidentFacade(Backend backend, RoleBindings access) {
+        this.backend = backend;
+        this.access = access;
+    }
+
+    /** Returns the newest periods of all of the user's namespaces that lasted beyond the given time. */
+    public IncidentReport ofAll(Instant from, int limit) {
+        Stream<IncidentLog> logs = backend.registry().all().stream()
+                .map(NamespaceRegistry::name)
+                .filter(name -> access.canView(name.value()))
+                .flatMap(name -> backend.incidents().of(name).stream());
+        return report(logs, Instant.MIN, from, limit);
+    }
+
+    /** Like {@link #ofAll}, for one namespace. Returns empty if the namespace does not exist. */
+    public Optional<IncidentReport> of(String namespace, Instant from, int limit) {
+        return access.visible(namespace)
+                .filter(name -> backend.registry().find(name).isPresent())
+                .flatMap(backend.incidents()::of)
+                .map(log -> report(Stream.of(log), completeSince(log), from, limit));
+    }
+
+    private Instant completeSince(IncidentLog log) {
+        return Optional.ofNullable(log.droppedUntil())
+                .or(() -> backend.enrollment()
+                        .state()
+                        .namespaces()
+                        .find(log.namespace().name())
+                        .map(ManagedNamespace::createdAt))
+                .orElse(Instant.MIN);
+    }
+
+    private IncidentReport report(Stream<IncidentLog> logs, Instant completeSince, Instant from, int limit) {
+        Instant now = backend.clock().instant();
+        Stream<Period> incidents = logs.flatMap(log -> log.incidents().stream()
+                .map(incident -> Period.of(log.namespace().name(), incident)));
+        Stream<Period> gaps = backend.observedTime().gaps(now).stream()
+                .map(Period::of)
+                .filter(gap -> gap.lastsBeyond(completeSince));
+        List<Period> newest = Stream.concat(incidents, gaps)
+                .filter(period -> period.lastsBeyond(from))
+                .collect(Comparators.greatest(limit + 1, Comparator.comparing(Period::start)));
+        return new IncidentReport(
+                newest.stream().limit(limit).toList(),
+                newest.size() > limit,
+                Comparators.max(completeSince, backend.observedTime().since(now)));
+    }
+}

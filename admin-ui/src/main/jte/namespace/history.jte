@@ -1,0 +1,6 @@
+@import io.rollcall.server.admin.namespaces.NamespaceModel
+@param NamespaceModel model
+<div class="column">
+@template.namespace.incidents(namespace = model.summary().name(), report = model.incidents(), now = model.now())
+@template.namespace.hour(model = model)
+</div>

@@ -1,0 +1,118 @@
+package io.rollcall.server.tenant.incident;
+
+import com.google.common.collect.Iterables;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A namespace's latest incidents, and the rules that turn observations into them. The methods perform no I/O and read no
+ * clock. One fault rarely has one health throughout, so changes within a minute are merged:
+ *
+ * <pre>
+ *   observed                                              recorded
+ *   down, healthy for 20 s, down                          one incident: down
+ *   degraded for 15 s, down, degraded for 10 s, healthy   one incident: down
+ *   degraded for an hour, down, degraded for an hour      three incidents
+ * </pre>
+ *
+ * <p>This record is stored as JSON, so renaming a component changes the stored format.
+ *
+ * @param incidents oldest first. Only the last one can be ongoing
+ * @param droppedUntil the end of the latest incident that was dropped to make room, or null
+ */
+public record IncidentLog(
+        Ref namespace, List<Incident> incidents, @Nullable Instant droppedUntil) {
+    static final int MAX_INCIDENTS = 50;
+    private static final Duration FLAP = Duration.ofMinutes(1);
+
+    /** The cache holds a record both as JSON and as objects, with up to two bytes per character. */
+    private static final long BYTES_PER_CHARACTER = 4;
+
+    public IncidentLog {
+        incidents = List.copyOf(incidents);
+    }
+
+    static IncidentLog empty(Ref namespace) {
+        return new IncidentLog(namespace, List.of(), null);
+    }
+
+    /** Returns the log after an observation of a fault, which is given as an ongoing incident that starts now. */
+    IncidentLog failing(Incident seen) {
+        Instant now = seen.start();
+        Incident ongoing = ongoing().orElse(null);
+        if (ongoing == null) {
+            return resumeOrAdd(seen);
+        } else if (ongoing.down() == seen.down()) {
+            boolean isCompleted =
+                    isBrief(ongoing.start(), now) && seen.cause().completes(ongoing.cause());
+            return isCompleted ? withoutLast().plus(ongoing.with(seen.cause())) : this;
+        } else if (seen.down() && isBrief(ongoing.start(), now)) {
+            return withoutLast().resumeOrAdd(seen.startingAt(ongoing.start()));
+        }
+        return withoutLast().plus(ongoing.endingAt(now)).plus(seen);
+    }
+
+    /** Returns the log after an observation without a fault. */
+    IncidentLog recovered(Instant now) {
+        Incident ongoing = ongoing().orElse(null);
+        if (ongoing == null) {
+            return this;
+        }
+        IncidentLog earlier = withoutLast();
+        return earlier.last()
+                .filter(outage -> outage.down() && ongoing.start().equals(outage.end()))
+                .filter(outage -> isBrief(ongoing.start(), now))
+                .map(outage -> earlier.withoutLast().plus(outage.endingAt(now)))
+                .orElseGet(() -> earlier.plus(ongoing.endingAt(now)));
+    }
+
+    private IncidentLog resumeOrAdd(Incident seen) {
+        return last().filter(last -> last.down() == seen.down())
+                .filter(last -> isBrief(Objects.requireNonNull(last.end()), seen.start()))
+                // A real fault must not pass for the planned work that preceded it.
+                .filter(last -> last.muteReason() == null || seen.muteReason() != null)
+                .map(last -> withoutLast().plus(last.resumed()))
+                .orElseGet(() -> plus(seen));
+    }
+
+    private static boolean isBrief(Instant from, Instant until) {
+        return Duration.between(from, until).abs().compareTo(FLAP) < 0;
+    }
+
+    Optional<Incident> ongoing() {
+        return last().filter(Incident::isOngoing);
+    }
+
+    private Optional<Incident> last() {
+        return Optional.ofNullable(Iterables.getLast(incidents, null));
+    }
+
+    private IncidentLog plus(Incident newest) {
+        List<Incident> all = new ArrayList<>(incidents);
+        all.add(newest);
+        IncidentLog log = new IncidentLog(namespace, all, droppedUntil);
+        return all.size() > MAX_INCIDENTS ? log.withoutOldest() : log;
+    }
+
+    private IncidentLog withoutLast() {
+        return new IncidentLog(namespace, incidents.subList(0, incidents.size() - 1), droppedUntil);
+    }
+
+    IncidentLog withoutOldest() {
+        return new IncidentLog(
+                namespace,
+                incidents.subList(1, incidents.size()),
+                incidents.get(0).end());
+    }
+
+    long estimatedBytes() {
+        return BYTES_PER_CHARACTER * StoredRecords.toJson(this).length();
+    }
+}

@@ -1,0 +1,217 @@
+package io.rollcall.server.tenant.incident;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.tenant.state.Mute;
+import io.rollcall.server.tenant.state.Mutes;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the incidents of the namespaces that this gateway owns (H5). The registry's writer only notes which namespaces
+ * have changed. Once a second, the recorder's own thread observes those, and stores the logs that are due. A healthy
+ * namespace without changes costs nothing.
+ */
+public final class IncidentRecorder implements RegistryListener, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(IncidentRecorder.class);
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Duration WRITE_INTERVAL = Duration.ofSeconds(10);
+
+    /** A network fault can affect all namespaces at once, and the registry needs the same store. */
+    private static final int MAX_WRITES_PER_TICK = 20;
+
+    private final Incidents incidents;
+    private final ObservedTime observedTime;
+    private final Mutes mutes;
+    private final Cluster cluster;
+    private final Clock clock;
+    private final Ticker ticker;
+    private final SharedTimer thread = new SharedTimer("incident-recorder");
+    private final Set<NamespaceName> changed = ConcurrentHashMap.newKeySet();
+
+    // Only the recorder's thread uses the remaining fields.
+    private final Map<NamespaceName, Pending> pending = new HashMap<>();
+    private long extensionDueAt;
+    private boolean hasObserved;
+
+    /** The log of a namespace that has a fault, or has changed recently. */
+    private static final class Pending {
+        IncidentLog stored;
+        IncidentLog latest;
+        long writableAt;
+
+        @Nullable
+        ClusterHealth lastSeen;
+
+        Pending(IncidentLog stored, long writableAt) {
+            this.stored = stored;
+            this.latest = stored;
+            this.writableAt = writableAt;
+        }
+    }
+
+    public IncidentRecorder(
+            BasePart base, Cluster cluster, Incidents incidents, ObservedTime observedTime, Mutes mutes) {
+        this.incidents = incidents;
+        this.observedTime = observedTime;
+        this.mutes = mutes;
+        this.cluster = cluster;
+        this.clock = base.clock();
+        this.ticker = base.ticker();
+        this.extensionDueAt = ticker.read();
+        incidents.onChange(namespace -> {
+            changed.add(namespace); // A former owner may have stored the start of an incident that has since ended.
+            base.changed(namespace);
+        });
+    }
+
+    @Override
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        changed.add(namespace);
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        changed.add(namespace);
+    }
+
+    /** @param causes returns the issues that explain a cluster's health */
+    public void start(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
+        thread.repeat(() -> tick(registry, causes), TICK);
+    }
+
+    private void tick(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
+        // The health of every cluster is unknown (H3), so nothing is observed, and a gap remains.
+        if (!ClusterHealth.isKnownAt(registry)) {
+            return;
+        }
+        Set<NamespaceName> names = new HashSet<>(changed);
+        changed.removeAll(names);
+        names.addAll(pending.keySet());
+        for (NamespaceName name : names) {
+            NamespaceRegistry owned =
+                    registry.find(name).filter(NamespaceRegistry::isOwner).orElse(null);
+            IncidentLog stored = incidents.of(name).orElse(null);
+            if (owned == null || stored == null) {
+                pending.remove(name);
+            } else {
+                ClusterHealth health = ClusterHealth.of(registry, owned);
+                observe(name, pendingOf(name, stored), health, () -> causes.apply(name, health));
+            }
+        }
+        storeDueLogs();
+        extendObservedTime();
+    }
+
+    /** Starts again from the stored log if another gateway has written it, as the former owner may after a takeover. */
+    private Pending pendingOf(NamespaceName name, IncidentLog stored) {
+        return pending.compute(
+                name,
+                (same, entry) -> entry != null && entry.stored.equals(stored)
+                        ? entry
+                        : new Pending(stored, entry == null ? ticker.read() : entry.writableAt));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A result is reused until the namespace's health changes.
+    private void observe(
+            NamespaceName name, Pending entry, ClusterHealth seen, Supplier<List<Issue>> issues) {
+        if (seen.health() == Health.UNKNOWN) {
+            return;
+        }
+        if (seen != entry.lastSeen) {
+            Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+            String muteReason = mutes.active(name).map(Mute::reason).orElse(null);
+            entry.latest = seen.since().isEmpty()
+                    ? entry.latest.recovered(now)
+                    : entry.latest.failing(new Incident(
+                            seen.health() == Health.DOWN, now, null, Incident.Cause.of(seen, issues.get(), now), muteReason));
+            entry.lastSeen = seen;
+        }
+        // A faulty cluster stays in the map, because its health can change without a commit (H4).
+        if (entry.latest.ongoing().isEmpty() && entry.latest.equals(entry.stored) && isDue(entry.writableAt)) {
+            pending.remove(name);
+        }
+    }
+
+    /** Stores the logs that have waited the longest. A failed write waits for its next turn, like a successful one. */
+    private void storeDueLogs() {
+        long now = ticker.read();
+        List<Pending> due = pending.values().stream()
+                .filter(entry -> !entry.latest.equals(entry.stored) && isDue(entry.writableAt))
+                .sorted(Comparator.comparingLong(entry -> entry.writableAt - now))
+                .limit(MAX_WRITES_PER_TICK)
+                .toList();
+        for (Pending entry : due) {
+            entry.writableAt = ticker.read() + WRITE_INTERVAL.toNanos();
+            try {
+                entry.stored = incidents.replace(entry.stored, entry.latest);
+                entry.latest = entry.stored;
+            } catch (IOException e) {
+                String namespace = entry.latest.namespace().name();
+                log.atInfo()
+                        .addKeyValue("namespace", namespace)
+                        .log("cannot store the incidents of {}; will retry: {}", namespace, e.getMessage());
+                return; // The other writes would probably wait for the same store.
+            }
+        }
+    }
+
+    private void extendObservedTime() {
+        if (!isDue(extensionDueAt)) {
+            return;
+        }
+        Optional<ClusterStatus> gateways = cluster.status();
+        if (gateways.filter(status -> !status.unownedNamespaces().isEmpty()).isPresent()) {
+            return; // No gateway would notice a fault in those namespaces.
+        }
+        boolean isAlone = gateways.stream().flatMap(ClusterStatus::peers).findAny().isEmpty();
+        extensionDueAt = ticker.read() + ObservedTime.INTERVAL.toNanos();
+        try {
+            observedTime.extend(clock.instant().truncatedTo(ChronoUnit.SECONDS), isAlone && !hasObserved);
+            hasObserved = true;
+        } catch (IOException e) {
+            log.debug("Cannot store that incidents are being recorded; will retry: {}", e.getMessage());
+        }
+    }
+
+    private boolean isDue(long nanos) {
+        return ticker.read() - nanos >= 0;
+    }
+
+    /** The thread is not interrupted, because an interrupt would make a running disk flush fail. */
+    @Override
+    public void close() {
+        thread.shutdown();
+        Uninterruptibles.awaitTerminationUninterruptibly(thread, TICK);
+    }
+}

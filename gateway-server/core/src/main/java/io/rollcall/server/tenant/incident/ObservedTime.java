@@ -1,0 +1,108 @@
+package io.rollcall.server.tenant.incident;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the spans of time in which some gateway was recording incidents. Outside them, the absence of an incident means
+ * nothing. A gateway that is killed cannot record its end, so the running gateways keep extending the latest span. One
+ * record for all namespaces keeps an idle gateway's writes independent of their number. Thread-safe.
+ */
+public final class ObservedTime {
+    /** How often {@link #extend} should be called. */
+    static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    /** A span that has not been extended for this long has ended. */
+    private static final Duration MAX_SILENCE = INTERVAL.multipliedBy(3);
+
+    private static final int MAX_SPANS = 50;
+
+    private final StoredRecords<Span> records;
+
+    /** This record is stored as JSON, under its start in milliseconds. */
+    public record Span(Instant from, Instant until) {
+        String key() {
+            return Long.toString(from.toEpochMilli());
+        }
+    }
+
+    /**
+     * A time in which no gateway was running, or none had a current state and a writable store.
+     *
+     * @param until null while this gateway is in that condition
+     */
+    public record Gap(Instant from, @Nullable Instant until) {}
+
+    /** @throws IOException if the store cannot be read */
+    public ObservedTime(RecordStore store) throws IOException {
+        records = new StoredRecords<>(store, RecordStore.Kind.OBSERVED_TIME, Span.class);
+    }
+
+    /**
+     * Records that a gateway is observing now, unless another one has just done so. Blocks while it writes to the store.
+     *
+     * @param isAfterOutage whether the caller knows that no gateway was running a moment ago
+     */
+    void extend(Instant now, boolean isAfterOutage) throws IOException {
+        Span latest = spans(now).stream()
+                .max(Comparator.comparing(Span::until))
+                .filter(span -> !isAfterOutage && !hasEnded(span.until(), now))
+                .orElse(null);
+        if (latest == null) {
+            Span first = new Span(now, now);
+            records.replace(first.key(), records.get(first.key()).orElse(null), first, List.of());
+            dropOldest();
+        } else if (latest.until().plus(INTERVAL.dividedBy(2)).isBefore(now)) {
+            records.replace(latest.key(), latest, new Span(latest.from(), now), List.of());
+        }
+    }
+
+    private void dropOldest() throws IOException {
+        List<Map.Entry<String, Span>> newestFirst = records.matching(span -> true).entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(
+                        Comparator.comparing(Span::until).reversed()))
+                .toList();
+        for (Map.Entry<String, Span> old : newestFirst.stream().skip(MAX_SPANS).toList()) {
+            records.replace(old.getKey(), old.getValue(), null, List.of());
+        }
+    }
+
+    /** Returns the time before which nothing is known. Never blocks. */
+    public Instant since(Instant now) {
+        return spans(now).stream().findFirst().map(Span::from).orElse(now);
+    }
+
+    /** Returns the gaps after {@link #since}, oldest first. Never blocks. */
+    public List<Gap> gaps(Instant now) {
+        List<Gap> gaps = new ArrayList<>();
+        Optional<Instant> observedUntil = Optional.empty();
+        for (Span span : spans(now)) {
+            observedUntil.filter(span.from()::isAfter).ifPresent(from -> gaps.add(new Gap(from, span.from())));
+            observedUntil = Optional.of(Comparators.max(observedUntil.orElse(span.until()), span.until()));
+        }
+        observedUntil.filter(until -> hasEnded(until, now)).ifPresent(from -> gaps.add(new Gap(from, null)));
+        return gaps;
+    }
+
+    /** Omits the spans from a clock that was far ahead, which would otherwise hide every gap until that time. */
+    private List<Span> spans(Instant now) {
+        return records.all().stream()
+                .filter(span -> span.until().isBefore(now.plus(MAX_SILENCE)))
+                .sorted(Comparator.comparing(Span::from))
+                .toList();
+    }
+
+    private static boolean hasEnded(Instant until, Instant now) {
+        return until.plus(MAX_SILENCE).isBefore(now);
+    }
+}

@@ -1,0 +1,5 @@
+/** Records when each cluster was down or degraded, and when no gateway could have noticed that (H5). */
+@NullMarked
+package io.rollcall.server.tenant.incident;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,111 @@
+package io.rollcall.server.tenant.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.health.Severity;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * An observation has a time in seconds, a health and a cause. The cause "b2" has the code b, and two nodes that are not
+ * ready. "b2q" adds a quotation, and "b2m" is observed during a mute.
+ */
+class IncidentLogTest {
+    private IncidentLog log = IncidentLog.empty(new Ref("alpha", "id"));
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            0 ok, 9 ok                                                      |
+            5 down a1                                                       | down 5- a1
+            5 down a1, 200 down b2, 300 ok                                  | down 5-300 a1
+            5 degraded a1, 6 ok                                             | degraded 5-6 a1
+            0 down a1, 10 ok, 69 down b1, 80 ok                             | down 0-80 a1
+            0 down a1, 10 ok, 70 down b1, 80 ok                             | down 0-10 a1, down 70-80 b1
+            0 degraded a1, 9 ok, 20 degraded b1, 29 ok, 40 degraded c1      | degraded 0- a1
+            0 degraded a1, 15 down b3, 240 degraded c1, 250 ok              | down 0-250 b3
+            0 degraded a1, 900 down b3, 990 degraded a1                     | degraded 0-900 a1, down 900-990 b3, degraded 990- a1
+            0 down a3, 90 degraded b1, 150 ok                               | down 0-90 a3, degraded 90-150 b1
+            0 down a3, 90 degraded b1, 120 down c3, 200 ok                  | down 0-200 a3
+            0 down a3, 90 ok, 100 degraded b1, 110 down c3                  | down 0- a3
+            0 down a3, 9 ok, 20 degraded b1, 25 ok, 50 degraded b1, 55 ok   | down 0-9 a3, degraded 20-55 b1
+            0 degraded a1, 9 ok, 20 down b3                                 | degraded 0-9 a1, down 20- b3
+            0 down a1, 2 down a2, 9 down a1                                 | down 0- a2
+            0 down a1, 2 down a1q, 9 down a1                                | down 0- a1q
+            0 down a1, 2 down b2                                            | down 0- a1
+            0 down a1, 60 down a2                                           | down 0- a1
+            0 down a1m, 90 ok, 100 down b1                                  | down 0-90 a1m, down 100- b1
+            0 down a1m, 90 ok, 100 down b1m                                 | down 0- a1m
+            900 down a1, 100 ok                                             | down 900-900 a1
+            """)
+    void h5_observations_becomeIncidents(String observations, @Nullable String expected) {
+        Splitter.on(", ").split(observations).forEach(this::observe);
+
+        assertThat(log.incidents().stream().map(IncidentLogTest::describe).collect(Collectors.joining(", ")))
+                .isEqualTo(expected == null ? "" : expected);
+    }
+
+    @Test
+    void h5_theLastFiftyAreKept_andTheLogKnowsFromWhenItIsComplete() {
+        for (int number = 0; number < 52; number++) {
+            observe(1_000 * number + " down a1");
+            observe(1_000 * number + 7 + " ok");
+        }
+
+        assertThat(log.incidents()).hasSize(50);
+        assertThat(describe(log.incidents().get(0))).isEqualTo("down 2000-2007 a1");
+        assertThat(log.droppedUntil()).isEqualTo(Instant.ofEpochSecond(1_007));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            5 20 10     | 20
+            86400 5 20  | 20
+            86400 900   | 900
+            """)
+    void theCause_isTheFirstRecentIssue_orElseTheLatest(String agesInSeconds, String expected) {
+        Instant now = Instant.ofEpochSecond(100_000);
+        List<Issue> issues = Stream.of(agesInSeconds.split(" "))
+                .map(age -> new Issue(Severity.PROBLEM, age, "", now.minusSeconds(Long.parseLong(age)), "", ""))
+                .toList();
+
+        assertThat(Incident.Cause.of(new ClusterHealth(NamespaceState.empty(now), true, now), issues, now)
+                        .code())
+                .isEqualTo(expected);
+    }
+
+    private void observe(String observation) {
+        List<String> words = Splitter.on(' ').splitToList(observation);
+        Instant now = Instant.ofEpochSecond(Long.parseLong(words.get(0)));
+        if (words.get(1).equals("ok")) {
+            log = log.recovered(now);
+            return;
+        }
+        String text = words.get(2);
+        Incident.Cause cause = new Incident.Cause(
+                text.substring(0, 1),
+                text.substring(0, 2),
+                text.charAt(1) - '0',
+                text.endsWith("q") ? new Incident.Quotation(1, "disk full") : null);
+        log = log.failing(
+                new Incident(words.get(1).equals("down"), now, null, cause, text.endsWith("m") ? "upgrade" : null));
+    }
+
+    private static String describe(Incident incident) {
+        return incident.health().label() + " " + incident.start().getEpochSecond() + "-"
+                + (incident.end() == null ? "" : incident.end().getEpochSecond()) + " "
+                + incident.cause().summary()
+                + (incident.cause().quotation() == null ? "" : "q")
+                + (incident.muteReason() == null ? "" : "m");
+    }
+}
