@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.supervisor;
 
+import java.util.function.UnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -34,9 +35,13 @@ final class MonitoredFleet implements AutoCloseable {
     private ConsoleHttp console;
 
     MonitoredFleet(Path dir) throws Exception {
+        this(dir, UnaryOperator.identity());
+    }
+
+    MonitoredFleet(Path dir, UnaryOperator<GatewayBuilder> options) throws Exception {
         this.dir = dir;
         Path password = Files.writeString(Files.createTempFile(dir, "password", ""), ConsoleHttp.PASSWORD);
-        builder = GatewayBuilder.in(dir)
+        builder = options.apply(GatewayBuilder.in(dir))
                 .enrollment()
                 .port(TestPorts.reserve())
                 .options(
@@ -61,10 +66,26 @@ final class MonitoredFleet implements AutoCloseable {
 
     /** Kills the gateway, discards its data directory, and restores the backup. */
     void loseHostAndRestore() throws Exception {
+        loseHost();
+        BackupCommands.run(0, builder, "restore", dir.resolve("backup.zip").toString());
+        startGateway();
+    }
+
+    /** Lets a new gateway with an empty data directory take over. The store must be etcd. */
+    void replaceHost() throws Exception {
+        loseHost();
+        startGateway();
+    }
+
+    private void loseHost() throws Exception {
         gateway.process().kill();
         gateway.process().exitCode();
         Files.move(dir.resolve("data"), dir.resolve("lost"));
-        BackupCommands.run(0, builder, "restore", dir.resolve("backup.zip").toString());
+    }
+
+    void restart() throws Exception {
+        gateway.process().terminate();
+        gateway.process().exitCode();
         startGateway();
     }
 
@@ -89,7 +110,9 @@ final class MonitoredFleet implements AutoCloseable {
         machines.add(machine);
         machine.useReservedPorts();
         machine.environment.put("HOST", machine.address().replaceFirst("\\d+$", Integer.toString(machines.size())));
-        machine.environment.put("ROLLCALL_JOIN_TOKEN", token(namespace, id));
+        String token = token(namespace, id);
+        machine.environment.put("ROLLCALL_JOIN_TOKEN", token);
+        enroll(token + " --name " + namespace + "-" + id, machine.volume.resolve("credentials"));
         machine.start();
         return machine;
     }
@@ -98,9 +121,15 @@ final class MonitoredFleet implements AutoCloseable {
     Path credentials(String namespace, int id) {
         Path credentials = dir.resolve(namespace + "-" + id);
         if (!Files.exists(credentials)) {
-            enroll(token(namespace, id), credentials);
+            enrollAs(token(namespace, id), namespace, id);
         }
         return credentials;
+    }
+
+    /** Enrolls the directory that {@link #credentials} returns. The machine is named after that directory. */
+    void enrollAs(String token, String namespace, int id) {
+        String name = namespace + "-" + id;
+        enroll(token + " --name " + name, dir.resolve(name));
     }
 
     static void enroll(String token, Path credentials) {
