@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupArchive {
     /** Unreleased builds wrote lower formats, or only an SQLite database. */
-    private static final int FORMAT = 11;
+    private static final int FORMAT = 12;
 
     private static final String MANIFEST = "backup.json";
     private static final String REGISTRY = "registry.db";

@@ -26,9 +26,9 @@ public final class StoredFormat {
     private static final Logger log = LoggerFactory.getLogger(StoredFormat.class);
 
     /** The oldest format that this version can read. Unreleased builds used the lower numbers. */
-    public static final int FIRST = 14;
+    public static final int FIRST = 15;
 
-    private static final int NEWEST = 14;
+    private static final int NEWEST = 15;
 
     private final Etcd etcd;
     private final ByteString key;

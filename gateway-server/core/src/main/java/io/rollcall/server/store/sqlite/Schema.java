@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 record Schema(List<List<String>> steps) {
     /** The first version of every database. Unreleased builds used the lower numbers. */
-    static final int FIRST_VERSION = 18;
+    static final int FIRST_VERSION = 19;
 
     private static final List<String> STORE_TABLES = List.of(
             "CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT",
