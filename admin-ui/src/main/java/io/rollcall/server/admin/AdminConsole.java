@@ -1,6 +1,5 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.admin.api.IncidentApi;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
 import io.javalin.router.Endpoint;
@@ -44,6 +43,7 @@ import io.rollcall.server.admin.api.ApplyApi;
 import io.rollcall.server.admin.api.ConsoleJson;
 import io.rollcall.server.admin.api.EventApi;
 import io.rollcall.server.admin.api.GatewaysApi;
+import io.rollcall.server.admin.api.IncidentApi;
 import io.rollcall.server.admin.api.JoinTokenApi;
 import io.rollcall.server.admin.api.ManagedNamespaceApi;
 import io.rollcall.server.admin.api.NamespaceApi;

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.tenant.incident.IncidentRecorder;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.AccessPart;
@@ -39,15 +38,14 @@ import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.ClusterPart;
 import io.rollcall.server.cluster.forward.ActionHandler;
-import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryPart;
-import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.deletion.DeletionService;
+import io.rollcall.server.tenant.incident.IncidentRecorder;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
 import java.nio.file.Path;

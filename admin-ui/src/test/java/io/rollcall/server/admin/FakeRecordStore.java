@@ -71,8 +71,10 @@ public final class FakeRecordStore implements RecordStore {
 
     @Override
     public synchronized boolean commit(List<Change> changes) throws IOException {
-        // The history is written in the background, and must not use up the race that a test has prepared for a request.
-        if (changes.stream().anyMatch(change -> change.isWrite() && change.kind().isHistory())) {
+        // The history is written in the background, and must not use up the race that a test has prepared for a
+        // request.
+        if (changes.stream()
+                .anyMatch(change -> change.isWrite() && change.kind().isHistory())) {
             return apply(changes);
         }
         // A token's use is stored before its request is handled, whereas a race must follow the request's checks.

@@ -8,7 +8,6 @@ import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Instant;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** Typical sample events. */
@@ -68,9 +67,7 @@ public final class SampleEvents {
                 reason,
                 message,
                 "remedy for " + reason,
-                namespace.isEmpty()
-                        ? List.of()
-                        : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
+                namespace.isEmpty() ? List.of() : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
                 EventOrigin.AUDIT_LOG);
     }
 

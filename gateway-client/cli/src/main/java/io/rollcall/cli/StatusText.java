@@ -1,14 +1,14 @@
 package io.rollcall.cli;
 
-import java.util.Locale;
-import java.time.format.DateTimeFormatter;
-import java.time.ZoneOffset;
-import java.time.Instant;
 import static io.rollcall.cli.AdminCommand.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /** Prints the text of {@code rollcall status} from the administration API's JSON. */
 record StatusText(Output output) {
@@ -94,7 +94,9 @@ record StatusText(Output output) {
                 incident.hasNonNull("end") ? clockTime(incident.path("end")) : "now",
                 text(incident, "summary")
                         + Formats.quotation(incident, "; node " + text(incident, "node") + " reports ")
-                        + (incident.hasNonNull("mute_reason") ? " (muted: " + text(incident, "mute_reason") + ")" : ""));
+                        + (incident.hasNonNull("mute_reason")
+                                ? " (muted: " + text(incident, "mute_reason") + ")"
+                                : ""));
     }
 
     private static String clockTime(JsonNode time) {

@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.api;
 
-import io.rollcall.server.admin.view.EventQuery;
-import io.rollcall.server.admin.view.EventKind;
-import io.javalin.http.BadRequestResponse;
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.BadRequestResponse;
 import io.rollcall.server.admin.events.EventRequests;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPage;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.ReportsFacade;
 import io.rollcall.server.admin.viewer.Viewer;

@@ -58,7 +58,9 @@ public final class IncidentApi {
                 .put("cause", period.cause())
                 .put("summary", period.summary())
                 .put("node", period.quotation().map(Incident.Quotation::node))
-                .put("message", period.quotation().map(Incident.Quotation::message).orElse(""))
+                .put(
+                        "message",
+                        period.quotation().map(Incident.Quotation::message).orElse(""))
                 .put("mute_reason", period.muteReason());
     }
 }

@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.backend;
 
-import io.rollcall.server.tenant.incident.ObservedTime;
-import io.rollcall.server.tenant.incident.Incidents;
 import com.github.benmanes.caffeine.cache.Cache;
 import io.rollcall.server.access.transport.GrpcEndpoint;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -17,6 +15,8 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.incident.Incidents;
+import io.rollcall.server.tenant.incident.ObservedTime;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.Mutes;
 import java.nio.file.Path;

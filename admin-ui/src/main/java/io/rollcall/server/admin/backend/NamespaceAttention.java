@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.backend;
 
-import io.rollcall.server.registry.health.DuplicateAddresses;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.net.Host;
@@ -15,6 +14,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.ClusterIssues;
+import io.rollcall.server.registry.health.DuplicateAddresses;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.Severity;
 import java.time.Duration;
@@ -87,7 +87,8 @@ public final class NamespaceAttention {
                 .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
                 // The gateway may also refuse a node that the cluster does not expect.
                 .filter(issue -> !issue.cause().equals("refused")
-                        || issue.nodes().stream().anyMatch(id -> cluster.node(id).isPresent()))
+                        || issue.nodes().stream()
+                                .anyMatch(id -> cluster.node(id).isPresent()))
                 .map(issue -> diagnoses.names().addTo(issue, name.value()))
                 .toList();
     }
@@ -95,7 +96,11 @@ public final class NamespaceAttention {
     /** Returns the issues of {@link ClusterIssues}, in which a refusal replaces the silence that it has caused. */
     private List<Issue> ofCluster(NamespaceName name, ClusterHealth cluster, Instant now) {
         var rules = new ClusterIssues(
-                name, cluster, views.policies().apply(name), node -> views.leases().lastSeen(name, node, now), now);
+                name,
+                cluster,
+                views.policies().apply(name),
+                node -> views.leases().lastSeen(name, node, now),
+                now);
         RefusedNodes refused =
                 new RefusedNodes(diagnoses, name, cluster, diagnoses.refusals().nodesOf(name));
         List<Issue> issues = new ArrayList<>(refused.issues(rules.severity()));

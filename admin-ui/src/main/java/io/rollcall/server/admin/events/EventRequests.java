@@ -1,20 +1,20 @@
 package io.rollcall.server.admin.events;
 
-import io.rollcall.server.admin.view.EventPeriod;
 import com.google.common.collect.ImmutableBiMap;
-import java.util.Set;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.ReportsFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** Parses the path and query parameters of requests for events. */
 public final class EventRequests {

@@ -1,19 +1,17 @@
 package io.rollcall.server.admin.events;
 
-import io.rollcall.server.admin.view.FoldedEvents;
-import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.admin.page.Formats;
-import java.time.Instant;
-import java.util.Objects;
-import java.util.Set;
-import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventOrigin;
-import io.rollcall.server.admin.view.EventPage;
+import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayEvent;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The model of the event list.
@@ -22,7 +20,8 @@ import java.util.Optional;
  * @param isTab whether the list is the Events tab of the query's namespace
  * @param dataDir the argument with which a command finds the audit log
  */
-public record EventsModel(EventQuery query, FoldedEvents page, Optional<String> auditHead, boolean isTab, String dataDir) {
+public record EventsModel(
+        EventQuery query, FoldedEvents page, Optional<String> auditHead, boolean isTab, String dataDir) {
 
     /**
      * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new

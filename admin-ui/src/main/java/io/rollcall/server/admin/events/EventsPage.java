@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.events;
 
-import io.rollcall.server.admin.view.EventKind;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.NamespaceTabs;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.NamespaceSummary;
@@ -39,7 +39,11 @@ public record EventsPage(Pages pages, Clock clock) {
     private View listView(AdminFacade facade, EventQuery query) {
         var namespaces = facade.namespaces();
         EventsModel model = new EventsModel(
-                query, facade.reports().foldedEvents(query), facade.reports().auditHead(), false, facade.dataDirArgument());
+                query,
+                facade.reports().foldedEvents(query),
+                facade.reports().auditHead(),
+                false,
+                facade.dataDirArgument());
         ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
         return View.ofAll(namespaces, "Events", "events", api, new Part("page", "events.jte", model));
     }

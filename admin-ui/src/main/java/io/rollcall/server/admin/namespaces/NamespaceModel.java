@@ -1,12 +1,11 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.view.FoldedEvents;
-import io.rollcall.server.admin.view.IncidentReport;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.page.ApiEquivalent;
-import io.rollcall.server.admin.view.EventPage;
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.IncidentReport;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeView;

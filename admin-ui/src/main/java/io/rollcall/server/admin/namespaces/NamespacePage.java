@@ -49,7 +49,8 @@ public record NamespacePage(Pages pages, Clock clock) {
                 NodeSelection.of(facade.rows(detail), query),
                 facade.reports().quotas(name),
                 facade.reports()
-                        .foldedEvents(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKinds(EventKind.ACTIVITY)),
+                        .foldedEvents(
+                                EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKinds(EventKind.ACTIVITY)),
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), overview),
                 facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(Viewer::noSuchNamespace),

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.net.HostPort;
 import io.rollcall.process.SupervisorStatus;
 import io.rollcall.server.access.expiry.LikelyCause;
@@ -8,7 +7,7 @@ import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.ShellCommand;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
-import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NamespaceSummary;

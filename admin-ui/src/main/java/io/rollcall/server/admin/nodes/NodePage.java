@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.server.admin.view.EventKind;
-import io.rollcall.server.admin.view.FoldedEvents;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -9,8 +7,9 @@ import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
-import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.AdminFacade;

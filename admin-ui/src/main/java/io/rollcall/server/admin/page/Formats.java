@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.page;
 
-import java.time.LocalDateTime;
-import java.time.LocalDate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -138,7 +138,8 @@ public final class Formats {
 
     /** Formats an instant as the value of a {@code datetime-local} field, such as "2026-11-23T14:02". */
     public static String fieldValue(Instant instant) {
-        // Like a browser, toString omits zero seconds. Any other spelling would look like the user's input to filter.js.
+        // Like a browser, toString omits zero seconds. Any other spelling would look like the user's input to
+        // filter.js.
         return LocalDateTime.ofInstant(instant, ZONE).toString();
     }
 }

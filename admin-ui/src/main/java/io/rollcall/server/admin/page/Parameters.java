@@ -1,23 +1,22 @@
 package io.rollcall.server.admin.page;
 
-import java.time.format.ResolverStyle;
-import java.time.format.DateTimeParseException;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoField;
 import com.google.common.collect.Maps;
-import java.util.Map;
-import java.time.Instant;
 import com.google.common.primitives.Ints;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.rollcall.text.Durations;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Parses a request's query parameters. An invalid value causes a 400 response that names the parameter. */
 public record Parameters(Context request) {

@@ -27,7 +27,8 @@ public record EventPeriod(Optional<Instant> from, Optional<Instant> to) {
 
     /** Returns the lowest {@linkplain EventId#number number} of an event in the period. */
     public long firstNumber() {
-        return from.map(time -> TimeUnit.SECONDS.toMicros(time.getEpochSecond())).orElse(0L);
+        return from.map(time -> TimeUnit.SECONDS.toMicros(time.getEpochSecond()))
+                .orElse(0L);
     }
 
     /** Returns the lowest ID that follows the period. */

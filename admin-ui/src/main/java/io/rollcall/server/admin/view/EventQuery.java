@@ -52,7 +52,8 @@ public record EventQuery(
      * user may view.
      */
     public EventQuery within(Set<String> namespaces) {
-        return new EventQuery(Optional.of(Set.copyOf(namespaces)), namespace, kinds, node, reason, text, period, before, limit);
+        return new EventQuery(
+                Optional.of(Set.copyOf(namespaces)), namespace, kinds, node, reason, text, period, before, limit);
     }
 
     public EventQuery inNamespace(String name) {

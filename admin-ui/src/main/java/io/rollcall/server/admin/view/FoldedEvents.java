@@ -64,7 +64,10 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
         for (GatewayEvent event : page.events()) {
             List<?> key = key(event);
             List<GatewayEvent> row = oldestRows.get(key);
-            if (row == null || event.time().plus(MAX_PAUSE).isBefore(row.get(row.size() - 1).time())) {
+            if (row == null
+                    || event.time()
+                            .plus(MAX_PAUSE)
+                            .isBefore(row.get(row.size() - 1).time())) {
                 if (rows.size() == query.limit()) {
                     hasOlder = true;
                     break;

@@ -54,9 +54,8 @@ public final class IncidentFacade {
         Instant now = backend.clock().instant();
         Stream<Period> incidents = logs.flatMap(log -> log.incidents().stream()
                 .map(incident -> Period.of(log.namespace().name(), incident)));
-        Stream<Period> gaps = backend.observedTime().gaps(now).stream()
-                .map(Period::of)
-                .filter(gap -> gap.lastsBeyond(completeSince));
+        Stream<Period> gaps =
+                backend.observedTime().gaps(now).stream().map(Period::of).filter(gap -> gap.lastsBeyond(completeSince));
         List<Period> newest = Stream.concat(incidents, gaps)
                 .filter(period -> period.lastsBeyond(from))
                 .collect(Comparators.greatest(limit + 1, Comparator.comparing(Period::start)));

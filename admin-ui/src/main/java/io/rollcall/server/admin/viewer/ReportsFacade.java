@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.viewer;
 
-import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.CertificateValidity;
@@ -9,6 +8,7 @@ import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayClusterView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.GatewayMemberView;

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.tenant.incident.IncidentLog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

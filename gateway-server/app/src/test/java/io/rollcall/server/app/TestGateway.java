@@ -15,7 +15,6 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.ReportLeader;
-import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.enroll.Rollout;
@@ -32,7 +31,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A gateway inside the test JVM. Its monotonic clock is stopped, so that no lease expires by itself. */
@@ -109,12 +107,7 @@ public final class TestGateway implements AutoCloseable {
     /** Adds samples of 100 heartbeats, a heartbeat age of 4.1 s and a latency of 1.7 ms to the history. */
     public void sample(int count) {
         for (int i = 0; i < count; i++) {
-            gateway.adminListeners
-                    .lastHour()
-                    .sample(
-                            name -> 100,
-                            name -> 4_100,
-                            () -> 1_700);
+            gateway.adminListeners.lastHour().sample(name -> 100, name -> 4_100, () -> 1_700);
         }
     }
 

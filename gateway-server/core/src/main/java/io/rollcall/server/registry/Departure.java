@@ -60,8 +60,7 @@ public record Departure(
         NodeDetails details = node.details();
         Software software = Software.of(details, bootstrap);
         if (kind == Kind.STOPPED && node.role().isMember() && !isMember && bootstrap.isOpen()) {
-            return new Departure(
-                    Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), software, "", 0);
+            return new Departure(Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), software, "", 0);
         }
         boolean isServing = isServing(node);
         Optional<Departure> previous = state.endedSessions().departureOf(node.id());

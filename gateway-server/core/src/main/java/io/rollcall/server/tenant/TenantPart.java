@@ -1,9 +1,5 @@
 package io.rollcall.server.tenant;
 
-import io.rollcall.server.tenant.incident.ObservedTime;
-import io.rollcall.server.tenant.incident.Incidents;
-import io.rollcall.server.tenant.state.Namespaces;
-import java.util.List;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.trust.TrustPolicies;
@@ -20,11 +16,15 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.deletion.DeletionService;
 import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.incident.Incidents;
+import io.rollcall.server.tenant.incident.ObservedTime;
 import io.rollcall.server.tenant.namespace.NamespaceImport;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.Mutes;
+import io.rollcall.server.tenant.state.Namespaces;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** The tenants' stored records, and the trust policies and quotas that follow from them. */
@@ -80,6 +80,7 @@ public record TenantPart(
         registry.refuseCallers(policies::isRevoked);
         registry.describeMachines(enrollment.state()::machine);
         enrollment.collector().attach(registry);
-        return new DeletionService(base, records, registry, cluster, enrollment, blocklist, List.of(mutes::remove, incidents::remove));
+        return new DeletionService(
+                base, records, registry, cluster, enrollment, blocklist, List.of(mutes::remove, incidents::remove));
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.server.registry;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -346,7 +346,9 @@ class ClusterHealthTest {
             play(restart);
             ClusterHealth health = play("wait 63");
 
-            assertThat(health.health()).as("after %d", crashes).isEqualTo(crashes < 5 ? Health.HEALTHY : Health.DEGRADED);
+            assertThat(health.health())
+                    .as("after %d", crashes)
+                    .isEqualTo(crashes < 5 ? Health.HEALTHY : Health.DEGRADED);
             if (crashes >= 5) {
                 assertThat(health.since()).contains(start.plusSeconds(1));
                 assertThat(issues()).extracting(Issue::summary).containsExactly("node 3 is in a restart loop");

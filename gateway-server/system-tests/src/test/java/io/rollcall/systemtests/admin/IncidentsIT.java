@@ -49,7 +49,8 @@ class IncidentsIT {
             awaitIncidents(cluster.admin, name, "down ongoing server_failed");
             assertThat(revision(cluster)).isEqualTo(revision);
             assertThat(cluster.admin.ok("status --since 24h").out())
-                    .containsPattern(name + " +down +\\S+ \\S+ +now +the server failed on node 1.* reports \"<b>disk full\"");
+                    .containsPattern(
+                            name + " +down +\\S+ \\S+ +now +the server failed on node 1.* reports \"<b>disk full\"");
             assertThat(cluster.admin.ok("status alpha --since 24h").out()).contains("No incidents.");
             cluster.admin.assertFails("status --since 24h --check", 2, "cannot be combined with --check");
             cluster.admin.assertFails("status --since 24h --credentials dir", 2, "with --credentials");
@@ -108,12 +109,12 @@ class IncidentsIT {
     @Test
     @Tag("e2e")
     void h5_aNewOwner_endsTheIncidentThatTheFormerOwnerHasRecorded() throws Exception {
-        GatewayBuilder first = OperatedCluster.configure(GatewayBuilder.in(dir.resolve("a")).onEtcd());
+        GatewayBuilder first =
+                OperatedCluster.configure(GatewayBuilder.in(dir.resolve("a")).onEtcd());
         try (InProcessGateway owner = first.start();
                 OperatedCluster cluster = new OperatedCluster(owner, dir);
-                InProcessGateway standby = OperatedCluster.configure(GatewayBuilder.in(dir.resolve("b"))
-                                .onEtcd()
-                                .certs(owner.certs()))
+                InProcessGateway standby = OperatedCluster.configure(
+                                GatewayBuilder.in(dir.resolve("b")).onEtcd().certs(owner.certs()))
                         .start()) {
             AdminCli admin = AdminCli.at(standby);
             List.of(1, 2).forEach(cluster::startMember);
@@ -137,8 +138,8 @@ class IncidentsIT {
             EnrollingGateway backend = new EnrollingGateway(gateway);
             AdminCli admin = AdminCli.at(gateway);
             String name = backend.newNamespace();
-            JoinToken token =
-                    backend.token(name, new JoinTokenOptions(null, NodeIdRange.DEFAULT, 2, Duration.ofHours(1), true, ""));
+            JoinToken token = backend.token(
+                    name, new JoinTokenOptions(null, NodeIdRange.DEFAULT, 2, Duration.ofHours(1), true, ""));
             try (MemberChannel survivor =
                             new EnrollmentClient(name).enroll(gateway, token).connect(gateway);
                     MemberChannel killed =

@@ -49,6 +49,9 @@ class EndingsIT {
     /** More processes that start at the same time would miss their heartbeats on two cores. */
     private static final int CONCURRENT_PROCESSES = 3;
 
+    /** The exit code of {@code rollcall run} after its server has exited, even with status 0. */
+    private static final int SERVER_EXITED = 7;
+
     private final List<ManagedNamespace> namespaces = new CopyOnWriteArrayList<>();
     private final AtomicInteger names = new AtomicInteger();
     private Path dir;
@@ -116,10 +119,15 @@ class EndingsIT {
                         cluster.get("health").asText(),
                         alerts(prometheus, ended.get(i)));
                 System.out.println("Observed: " + cell.row() + ", " + cell.ending() + ": " + observed);
-                softly.assertThat(observed).as("%s, %s", cell.row(), cell.ending()).isEqualTo(outcomes.get(cell.outcome()));
+                softly.assertThat(observed)
+                        .as("%s, %s", cell.row(), cell.ending())
+                        .isEqualTo(outcomes.get(cell.outcome()));
                 softly.assertThat(node.path("message").asText())
                         .as("%s, %s", cell.row(), cell.ending())
-                        .isEqualTo(cell.outcome().equals("reported") ? cell.program().failure() : "");
+                        .isEqualTo(
+                                cell.outcome().equals("reported")
+                                        ? cell.program().failure()
+                                        : "");
             }
         }
         softly.assertAll();
@@ -177,7 +185,7 @@ class EndingsIT {
             switch (ending) {
                 case NORMAL_END -> {
                     Files.createFile(namespace.dir.resolve("end"));
-                    assertThat(process.exitCode()).isZero();
+                    assertThat(process.exitCode()).isIn(0, SERVER_EXITED);
                 }
                 case CTRL_C -> process.interrupt();
                 case SIGTERM -> process.terminate();
@@ -234,10 +242,9 @@ class EndingsIT {
 
     /** RollcallClusterDegraded ends one evaluation after RollcallClusterDown has begun, so the result must last. */
     private static void awaitAlert(Prometheus prometheus, ManagedNamespace namespace, String alert) {
-        await(alert)
-                .ignoreExceptions()
-                .during(Duration.ofSeconds(3))
-                .untilAsserted(() -> assertThat(alerts(prometheus, namespace)).isEqualTo(alert));
+        await(alert).ignoreExceptions().during(Duration.ofSeconds(3)).untilAsserted(() -> assertThat(
+                        alerts(prometheus, namespace))
+                .isEqualTo(alert));
     }
 
     private static String alerts(Prometheus prometheus, ManagedNamespace namespace) throws Exception {

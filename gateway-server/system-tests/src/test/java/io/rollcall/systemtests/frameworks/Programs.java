@@ -69,8 +69,9 @@ final class Programs {
             sys.argv[1:] = ["--run=trial", "--host=127.0.0.1", "--port=" + os.environ["FREE_PORT"]]
             node.main()
             """.formatted(Checkout.path("gateway-client/examples/gossip-learning"));
-    private static final String SHELL_SERVER = "touch serving; until [ -e end ]; do [ -e throw ] && echo '%s' && exit 3; sleep 0.1; done"
-            .formatted(Ending.SECRET);
+    private static final String SHELL_SERVER =
+            "touch serving; until [ -e end ]; do [ -e throw ] && echo '%s' && exit 3; sleep 0.1; done"
+                    .formatted(Ending.SECRET);
 
     private final Path dir;
     private Path python;
@@ -93,7 +94,11 @@ final class Programs {
         return switch (row) {
             case "Java, `join`" -> java(readme, "when-empty", "member\\.awaitEnd\\(\\)", SERVE);
             case "Java, `register`" ->
-                java(readme, "once", JAVA_JOIN, "client.register(NodeDescription.of(\"127.0.0.1\", 5000));" + SERVE + ";");
+                java(
+                        readme,
+                        "once",
+                        JAVA_JOIN,
+                        "client.register(NodeDescription.of(\"127.0.0.1\", 5000));" + SERVE + ";");
             case "Java, legacy classes" -> java(readme, "once", JAVA_JOIN, JAVA_LEGACY + SERVE + ";");
             case "Apache Ratis", "JGroups", "Hazelcast", "Apache Pekko" -> adapter(row);
             case "Python, `join`" ->
@@ -102,7 +107,8 @@ final class Programs {
             case "Python, asyncio" -> python(PYTHON_PRELUDE + PYTHON_ASYNCIO);
             case "Python, legacy classes with `unregister_node()`" ->
                 python(PYTHON_PRELUDE + PYTHON_LEGACY.formatted("client.unregister_node()"));
-            case "Python, legacy classes with only `shutdown()`" -> python(PYTHON_PRELUDE + PYTHON_LEGACY.formatted(""));
+            case "Python, legacy classes with only `shutdown()`" ->
+                python(PYTHON_PRELUDE + PYTHON_LEGACY.formatted(""));
             case "Gossip learning with PySyncObj and `--run`" -> python(PYTHON_GOSSIP);
             case "torchrun" -> torchrun();
             case "`rollcall register`" -> commandLine("", "register", "--address=127.0.0.1:5000");
@@ -184,7 +190,9 @@ final class Programs {
 
     private static Program commandLine(String failure, String... arguments) {
         return new Program(
-                "once", failure, namespace -> ChildProcess.rollcall(wrapper(namespace), List.of(), Map.of(), arguments));
+                "once",
+                failure,
+                namespace -> ChildProcess.rollcall(wrapper(namespace), List.of(), Map.of(), arguments));
     }
 
     private Path interpreter() throws IOException, InterruptedException {

@@ -47,6 +47,7 @@ class PublicApiIT {
     private static final String DIFFERENCES = """
         # Python uses keyword arguments, functions and context managers instead.
         GatewayClientBuilder GatewayClient.builder NodeDescription NodeCredentials.of EpochFile.in Starter enroll
+        GatewayClient.exitWithFailure
         # Only Java's legacy classes and the command line wait for the result of a report.
         LeaderReport
         # These are a short expression in the other language.

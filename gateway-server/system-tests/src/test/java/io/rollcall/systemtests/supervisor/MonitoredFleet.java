@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.supervisor;
 
-import java.util.function.UnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A gateway process with default settings, a Prometheus with the shipped rules, and the processes of many clusters. */
 final class MonitoredFleet implements AutoCloseable {

@@ -1,13 +1,13 @@
 package io.rollcall.server.admin.backend.events;
 
-import org.jspecify.annotations.Nullable;
-import java.util.OptionalInt;
 import io.rollcall.text.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Produces English sentences that describe the registry changes in one audit event. The input is the {@code changes}

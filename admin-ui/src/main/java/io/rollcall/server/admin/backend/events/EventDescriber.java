@@ -87,7 +87,10 @@ final class EventDescriber {
                 reason,
                 cause,
                 describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),
-                Remedies.forCaller(Remedies.of(cause), describer.namespace, describer.nodes().stream().mapToInt(id -> id).findFirst()),
+                Remedies.forCaller(
+                        Remedies.of(cause),
+                        describer.namespace,
+                        describer.nodes().stream().mapToInt(id -> id).findFirst()),
                 changes.map(ChangeDescriber::nodes).orElseGet(describer::nodes),
                 isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG);
     }

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.backend.events;
 
-import java.util.regex.Matcher;
 import com.google.common.primitives.Ints;
 import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
@@ -8,6 +7,7 @@ import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -32,9 +32,10 @@ public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIde
 
     /** Omits the machines that enrolled after {@code time}, because their ids then belonged to other machines. */
     String addTo(String text, String namespace, Instant time) {
-        return NODES.matcher(text).replaceAll(match -> match.group().startsWith("\"")
-                ? Matcher.quoteReplacement(match.group())
-                : ID.matcher(match.group()).replaceAll(id -> id.group() + suffix(id.group(), namespace, time)));
+        return NODES.matcher(text)
+                .replaceAll(match -> match.group().startsWith("\"")
+                        ? Matcher.quoteReplacement(match.group())
+                        : ID.matcher(match.group()).replaceAll(id -> id.group() + suffix(id.group(), namespace, time)));
     }
 
     /** Returns the name of the machine that had a node's ID at the given time, if it still has that ID. */

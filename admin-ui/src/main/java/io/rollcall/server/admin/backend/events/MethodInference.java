@@ -1,11 +1,11 @@
 package io.rollcall.server.admin.backend.events;
 
-import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,17 +1,16 @@
 package io.rollcall.server.admin.backend.events;
 
-import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.Change;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
 import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.store.audit.ChangeFields;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -63,7 +62,8 @@ sealed interface ReplicatedEvent {
         }
     }
 
-    private static GatewayEvent event(EventId id, EventKind kind, String sentence, String message, List<Integer> nodes) {
+    private static GatewayEvent event(
+            EventId id, EventKind kind, String sentence, String message, List<Integer> nodes) {
         return new GatewayEvent(
                 id,
                 OptionalLong.empty(),

@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.backend.events;
 
-import java.util.Set;
-import java.util.Collections;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import io.rollcall.server.admin.view.EventId;
@@ -19,11 +17,13 @@ import io.rollcall.server.store.audit.Audit;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -4,7 +4,6 @@ import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

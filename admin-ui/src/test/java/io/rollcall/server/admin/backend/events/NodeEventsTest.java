@@ -86,7 +86,8 @@ class NodeEventsTest extends AuditTrailFixture {
     private Stream<LeaseVerdict> verdicts(LeaseVerdict.Kind kind, int first, int last) {
         NamespaceState state = registry.of(ALPHA).state();
         return IntStream.rangeClosed(first, last)
-                .mapToObj(id -> new LeaseVerdict(state.node(NodeId.of(id)).orElseThrow().session(), kind));
+                .mapToObj(id ->
+                        new LeaseVerdict(state.node(NodeId.of(id)).orElseThrow().session(), kind));
     }
 
     private List<String> logged(int node) throws IOException {

@@ -14,13 +14,10 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RemoveStoppedNode;
 import io.rollcall.server.registry.SynchronousNamespace;
-import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class LastHourTest {

@@ -1,8 +1,5 @@
 package io.rollcall.server.app.check;
 
-import io.rollcall.server.tenant.incident.ObservedTime;
-import io.rollcall.server.tenant.incident.IncidentLog;
-import io.rollcall.server.tenant.state.Mute;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.accounts.ApiToken;
 import io.rollcall.server.admin.accounts.TokenUses;
@@ -10,10 +7,13 @@ import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.incident.IncidentLog;
+import io.rollcall.server.tenant.incident.ObservedTime;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledKey;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.Mute;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;

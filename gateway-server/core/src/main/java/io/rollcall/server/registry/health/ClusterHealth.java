@@ -1,21 +1,20 @@
 package io.rollcall.server.registry.health;
 
-import java.util.function.IntFunction;
-import io.rollcall.server.registry.Software;
-import io.rollcall.server.registry.Machine;
-import io.rollcall.server.registry.ClusterKind;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.rollcall.process.NodeState;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.ClusterKind;
 import io.rollcall.server.registry.Departure;
+import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.Software;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import java.lang.ref.SoftReference;
 import java.time.Instant;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -246,7 +246,9 @@ public final class ClusterHealth {
 
     /** A torchrun job has no leader while its agents gather or finish, and inherits the term of the previous job. */
     private boolean isBetweenRounds() {
-        return kind() == ClusterKind.TORCHRUN && readyMembers > 0 && state.leader().leader() == null;
+        return kind() == ClusterKind.TORCHRUN
+                && readyMembers > 0
+                && state.leader().leader() == null;
     }
 
     /**

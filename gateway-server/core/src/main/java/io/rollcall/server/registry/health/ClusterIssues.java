@@ -128,7 +128,9 @@ public record ClusterIssues(
         String effect = cluster.health() == Health.DOWN
                 ? "the cluster cannot serve its clients"
                 : "the cluster has fewer nodes than it should";
-        if (reason == Reason.CANNOT_SERVE && cluster.health() == Health.DOWN && cluster.kind().needsQuorum()) {
+        if (reason == Reason.CANNOT_SERVE
+                && cluster.health() == Health.DOWN
+                && cluster.kind().needsQuorum()) {
             return effect + "; if the members cannot reach each other, it has lost its quorum";
         } else if (reason != Reason.NO_HEARTBEATS) {
             return effect;
@@ -230,7 +232,8 @@ public record ClusterIssues(
                 conflict.since(),
                 "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
                 "compare the logs of both nodes; two clusters may have formed, or a node may have lost its Raft state and voted twice;"
-                        + " once that is corrected, the conflict ends with the next term, or when you run " + clearLeader());
+                        + " once that is corrected, the conflict ends with the next term, or when you run "
+                        + clearLeader());
     }
 
     private Issue ofRestartLoops() {

@@ -108,6 +108,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
 
     private String kubectl(String verb) {
         Machine.Pod pod = machine.pod().orElseThrow();
-        return "'kubectl " + verb + " " + pod.name() + (pod.namespace().isEmpty() ? "" : " -n " + pod.namespace()) + "'";
+        return "'kubectl " + verb + " " + pod.name() + (pod.namespace().isEmpty() ? "" : " -n " + pod.namespace())
+                + "'";
     }
 }

@@ -161,7 +161,8 @@ public final class NamespaceDeleter {
             return Optional.empty();
         }
         NamespaceState state = registry.withData().get(name);
-        return Optional.of(state == null ? List.of() : new ClusterHealth(state, true, clock.instant()).membersWithDisks());
+        return Optional.of(
+                state == null ? List.of() : new ClusterHealth(state, true, clock.instant()).membersWithDisks());
     }
 
     /** Implements {@link ManagedNamespaces.NameCheck}. */

@@ -1,13 +1,13 @@
 package io.rollcall.server.tenant.incident;
 
-import io.rollcall.server.registry.health.ClusterHealth;
-import java.util.List;
-import java.util.Comparator;
-import java.time.Duration;
 import com.google.common.collect.Comparators;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.registry.health.Issue;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,9 @@ public record Incident(
         }
 
         private static @Nullable Quotation quotationIn(Issue issue) {
-            return issue.message().isEmpty() ? null : new Quotation(issue.nodes().get(0), issue.message());
+            return issue.message().isEmpty()
+                    ? null
+                    : new Quotation(issue.nodes().get(0), issue.message());
         }
 
         /** The nodes of one fault are noticed seconds apart, and a node may explain itself after it has failed. */

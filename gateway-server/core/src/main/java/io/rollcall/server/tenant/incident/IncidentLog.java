@@ -50,8 +50,7 @@ public record IncidentLog(
         if (ongoing == null) {
             return resumeOrAdd(seen);
         } else if (ongoing.down() == seen.down()) {
-            boolean isCompleted =
-                    isBrief(ongoing.start(), now) && seen.cause().completes(ongoing.cause());
+            boolean isCompleted = isBrief(ongoing.start(), now) && seen.cause().completes(ongoing.cause());
             return isCompleted ? withoutLast().plus(ongoing.with(seen.cause())) : this;
         } else if (seen.down() && isBrief(ongoing.start(), now)) {
             return withoutLast().resumeOrAdd(seen.startingAt(ongoing.start()));

@@ -143,8 +143,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     }
 
     @SuppressWarnings("ReferenceEquality") // A result is reused until the namespace's health changes.
-    private void observe(
-            NamespaceName name, Pending entry, ClusterHealth seen, Supplier<List<Issue>> issues) {
+    private void observe(NamespaceName name, Pending entry, ClusterHealth seen, Supplier<List<Issue>> issues) {
         if (seen.health() == Health.UNKNOWN) {
             return;
         }
@@ -154,7 +153,11 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
             entry.latest = seen.since().isEmpty()
                     ? entry.latest.recovered(now)
                     : entry.latest.failing(new Incident(
-                            seen.health() == Health.DOWN, now, null, Incident.Cause.of(seen, issues.get(), now), muteReason));
+                            seen.health() == Health.DOWN,
+                            now,
+                            null,
+                            Incident.Cause.of(seen, issues.get(), now),
+                            muteReason));
             entry.lastSeen = seen;
         }
         // A faulty cluster stays in the map, because its health can change without a commit (H4).
@@ -194,7 +197,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         if (gateways.filter(status -> !status.unownedNamespaces().isEmpty()).isPresent()) {
             return; // No gateway would notice a fault in those namespaces.
         }
-        boolean isAlone = gateways.stream().flatMap(ClusterStatus::peers).findAny().isEmpty();
+        boolean isAlone =
+                gateways.stream().flatMap(ClusterStatus::peers).findAny().isEmpty();
         extensionDueAt = ticker.read() + ObservedTime.INTERVAL.toNanos();
         try {
             observedTime.extend(clock.instant().truncatedTo(ChronoUnit.SECONDS), isAlone && !hasObserved);

@@ -51,7 +51,10 @@ public final class Mutes {
     /** Returns whether a namespace is muted or is a throwaway namespace. Reads only memory, and never blocks. */
     public boolean skipsHealthAlerts(NamespaceName name) {
         return active(name).isPresent()
-                || namespaces.find(name.value()).filter(NamespaceRecord::isThrowaway).isPresent();
+                || namespaces
+                        .find(name.value())
+                        .filter(NamespaceRecord::isThrowaway)
+                        .isPresent();
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.rollcall.server.tenant.state;
 
-import com.google.common.collect.ConcurrentHashMultiset;
-import com.google.common.collect.Multiset;
 import static com.google.common.base.Preconditions.checkState;
 import static io.rollcall.server.tenant.state.StoredTrust.CHUNK_BYTES;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.base.config.ExternalTrust;

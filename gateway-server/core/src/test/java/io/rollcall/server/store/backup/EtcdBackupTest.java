@@ -108,7 +108,8 @@ class EtcdBackupTest {
 
         String report = restore(etcd, OLD);
 
-        assertThat(report).contains("registry id is " + backups(etcd).scheduledIn(dir).registryId() + ".");
+        assertThat(report)
+                .contains("registry id is " + backups(etcd).scheduledIn(dir).registryId() + ".");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.registry.ClusterKind;
-import io.rollcall.server.registry.Software;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.ClusterKind;
 import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
@@ -19,6 +18,7 @@ import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.registry.Software;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.store.Row;

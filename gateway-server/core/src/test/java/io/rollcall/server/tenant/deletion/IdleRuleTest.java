@@ -146,7 +146,8 @@ class IdleRuleTest {
     }
 
     private Observation observation() {
-        return new Observation(new ClusterHealth(alpha.state(), isCurrent, now), List.copyOf(certificates.values()), now);
+        return new Observation(
+                new ClusterHealth(alpha.state(), isCurrent, now), List.copyOf(certificates.values()), now);
     }
 
     private void observeAfter(Duration gap) {

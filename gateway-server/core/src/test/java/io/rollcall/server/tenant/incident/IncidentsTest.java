@@ -54,7 +54,8 @@ class IncidentsTest {
                 .isInstanceOf(WriteConflictException.class);
         incidents = open();
         assertThat(log().incidents()).isEmpty();
-        assertThat(incidents.replace(log(), withIncidents(log(), 3)).incidents()).hasSize(3);
+        assertThat(incidents.replace(log(), withIncidents(log(), 3)).incidents())
+                .hasSize(3);
     }
 
     @Test

@@ -35,7 +35,9 @@ class ObservedTimeTest {
         assertThat(new ObservedTime(store)
                         .gaps(at(now)).stream()
                                 .map(gap -> gap.from().getEpochSecond() + "-"
-                                        + (gap.until() == null ? "" : gap.until().getEpochSecond()))
+                                        + (gap.until() == null
+                                                ? ""
+                                                : gap.until().getEpochSecond()))
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(expected == null ? "" : expected);
     }
