@@ -21,7 +21,7 @@ public final class MuteOperations {
                 new UserAction("mute-cluster", name, name + " for " + Durations.format(Mute.requireValid(duration))),
                 Role.OPERATOR,
                 name,
-                (gateway, actor, reason) -> gateway.mute(actor, namespace, duration, reason));
+                (gateway, actor, reason) -> gateway.actions().mute(actor, namespace, duration, reason));
     }
 
     public static Operation<Done> unmute(NamespaceRecord namespace) {
@@ -30,6 +30,6 @@ public final class MuteOperations {
                 new UserAction("unmute-cluster", name, name),
                 Role.OPERATOR,
                 name,
-                (gateway, actor, reason) -> gateway.unmute(actor, namespace));
+                (gateway, actor, reason) -> gateway.actions().unmute(actor, namespace));
     }
 }

@@ -52,11 +52,9 @@ public record HourCharts(
                 history, interval, TimeAxis.covering(earliest, now), recordedSince, detail.nodeTimeout(), gateway);
     }
 
-    /** Returns whether the namespace had any node during the recorded period. */
+    /** Returns whether any node joined or left during the recorded period. */
     public boolean hasNodes() {
-        return Samples.sum(List.of(history.heartbeats(), history.joined(), history.left()))
-                        .largest()
-                > 0;
+        return Samples.sum(List.of(history.joined(), history.left())).largest() > 0;
     }
 
     /**

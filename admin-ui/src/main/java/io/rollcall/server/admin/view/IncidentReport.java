@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The incidents of one or several namespaces, together with the times at which no gateway could record any (H5).
  *
- * @param periods ordered by their start, newest first
+ * @param periods the ongoing ones first, and then those that ended last
  * @param hasOlder whether further periods match, which the limit has excluded
  * @param recordedSince the time before which the absence of a period means nothing
  */

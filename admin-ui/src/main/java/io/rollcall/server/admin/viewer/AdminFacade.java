@@ -26,9 +26,6 @@ import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.Mute;
-import io.rollcall.server.tenant.state.Mutes;
-import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -138,7 +135,7 @@ public final class AdminFacade {
     }
 
     public RegistryFacade actions() {
-        return new RegistryFacade(backend.actions(), access);
+        return new RegistryFacade(backend.actions(), backend.mutes(), access);
     }
 
     public AdmissionFacade admission() {
@@ -212,19 +209,6 @@ public final class AdminFacade {
         if (!backend.cluster().dismiss(id)) {
             throw new ChangeRefusedException("the gateway has returned or was already dismissed");
         }
-    }
-
-    /** See {@link Mutes#start}. Requires an operator of the namespace. */
-    public Mute mute(Actor actor, NamespaceRecord namespace, Duration duration, String reason)
-            throws IOException, ChangeRefusedException {
-        access.require(Role.OPERATOR, namespace.name());
-        return backend.mutes().start(actor.administrator(), namespace, duration, reason);
-    }
-
-    /** See {@link Mutes#end}. Requires an operator of the namespace. */
-    public void unmute(Actor actor, NamespaceRecord namespace) throws IOException, ChangeRefusedException {
-        access.require(Role.OPERATOR, namespace.name());
-        backend.mutes().end(actor.administrator(), namespace);
     }
 
     /** Returns the user's namespaces, ordered by name. */

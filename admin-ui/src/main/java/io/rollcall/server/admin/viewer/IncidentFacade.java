@@ -15,6 +15,10 @@ import java.util.stream.Stream;
 
 /** The part of {@link AdminFacade} for the recorded incidents (H5). Never blocks. */
 public final class IncidentFacade {
+    private static final Comparator<Period> BY_END = Comparator.comparing(
+                    (Period period) -> period.end().orElse(Instant.MAX))
+            .thenComparing(Period::start);
+
     private final Backend backend;
     private final RoleBindings access;
 
@@ -58,7 +62,7 @@ public final class IncidentFacade {
                 backend.observedTime().gaps(now).stream().map(Period::of).filter(gap -> gap.lastsBeyond(completeSince));
         List<Period> newest = Stream.concat(incidents, gaps)
                 .filter(period -> period.lastsBeyond(from))
-                .collect(Comparators.greatest(limit + 1, Comparator.comparing(Period::start)));
+                .collect(Comparators.greatest(limit + 1, BY_END));
         return new IncidentReport(
                 newest.stream().limit(limit).toList(),
                 newest.size() > limit,

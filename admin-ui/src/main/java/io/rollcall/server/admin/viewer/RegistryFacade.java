@@ -6,18 +6,38 @@ import io.rollcall.peer.LeaderClearing;
 import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.admin.backend.RegistryActions;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.state.Mute;
+import io.rollcall.server.tenant.state.Mutes;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import java.io.IOException;
+import java.time.Duration;
 
 /**
- * The part of {@link AdminFacade} that changes a namespace's registry of nodes, which requires the operator role. A
- * method may block for a few seconds, and its change is durable when it returns.
+ * The part of {@link AdminFacade} that changes a namespace's registry of nodes, or mutes its cluster. Both require the
+ * operator role. A method may block for a few seconds, and its change is durable when it returns.
  */
 public final class RegistryFacade {
     private final RegistryActions actions;
+    private final Mutes mutes;
     private final RoleBindings access;
 
-    RegistryFacade(RegistryActions actions, RoleBindings access) {
+    RegistryFacade(RegistryActions actions, Mutes mutes, RoleBindings access) {
         this.actions = actions;
+        this.mutes = mutes;
         this.access = access;
+    }
+
+    /** See {@link Mutes#start}. */
+    public Mute mute(Actor actor, NamespaceRecord namespace, Duration duration, String reason)
+            throws IOException, ChangeRefusedException {
+        access.require(Role.OPERATOR, namespace.name());
+        return mutes.start(actor.administrator(), namespace, duration, reason);
+    }
+
+    /** See {@link Mutes#end}. */
+    public void unmute(Actor actor, NamespaceRecord namespace) throws IOException, ChangeRefusedException {
+        access.require(Role.OPERATOR, namespace.name());
+        mutes.end(actor.administrator(), namespace);
     }
 
     /**

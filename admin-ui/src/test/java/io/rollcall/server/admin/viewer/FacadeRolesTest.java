@@ -12,6 +12,8 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.MemberCertificate;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.StoredTrust;
 import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.List;
@@ -54,6 +56,14 @@ class FacadeRolesTest {
             1,
             "",
             null);
+    private static final NamespaceRecord NAMESPACE = new NamespaceRecord(
+            "alpha",
+            "1",
+            null,
+            NamespaceRecord.Source.API,
+            NamespaceSettings.NONE,
+            null,
+            new StoredTrust(Map.of(), Map.of()));
     private static final Map<Class<?>, Object> ARGUMENTS = Map.ofEntries(
             Map.entry(String.class, "alpha"),
             Map.entry(int.class, 7),
@@ -61,12 +71,13 @@ class FacadeRolesTest {
             Map.entry(long.class, 1L),
             Map.entry(boolean.class, true),
             Map.entry(EnrolledIdentity.class, IDENTITY),
+            Map.entry(NamespaceRecord.class, NAMESPACE),
             Map.entry(MemberCertificate.class, CERTIFICATE),
             Map.entry(CertificateBlock.class, new CertificateBlock(CERTIFICATE, "ana", Instant.EPOCH, "stolen")));
 
     @Test
     void i1_everyChange_requiresItsRole() {
-        checkChanges(Role.OPERATOR, access -> new RegistryFacade(null, access));
+        checkChanges(Role.OPERATOR, access -> new RegistryFacade(null, null, access));
         checkChanges(Role.ADMINISTRATOR, access -> AdminFacade.Factory.of(null).forRoles(access));
         checkChanges(Role.ADMINISTRATOR, access -> new AdmissionFacade(null, null, null, null, access));
         checkChanges(Role.ADMINISTRATOR, access -> new TeamFacade(null, access));

@@ -80,7 +80,7 @@ class RegistryActionsTest {
         Registrations.register(registry.of(ALPHA), 2, 22);
         actions =
                 new RegistryActions(registry, Forwarding.NONE, NoOwnerRetry.NONE, revoked::contains, Clock.systemUTC());
-        facade = new RegistryFacade(actions, RoleBindings.everywhere(Role.OPERATOR));
+        facade = new RegistryFacade(actions, null, RoleBindings.everywhere(Role.OPERATOR));
     }
 
     @AfterEach

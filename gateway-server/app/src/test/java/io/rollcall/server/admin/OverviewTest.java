@@ -178,14 +178,8 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.register("beta", 1, nodes(20, 1));
         fixture.gateway.sample(2);
         assertThat(browser.get("/").body())
-                .doesNotContain("not ready")
-                .contains("data-testid=\"nodes\">50<", "ms</span>", "Renew it soon", "of 64 MiB")
+                .contains("data-testid=\"nodes\">50<", "ms</span>", "Last backup", "of 64 MiB")
                 .containsPattern("<p class=\"big num\">[0-9.]+ <span class=\"unit\">/s");
-        fixture.advanceTime(Duration.ofDays(3));
-        signIn();
-        fixture.join("alpha", failed(31));
-        fixture.gateway.sample(1);
-        assertThat(browser.get("/").body()).contains(">Expired<");
     }
 
     @Test

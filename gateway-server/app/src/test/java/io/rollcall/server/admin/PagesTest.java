@@ -218,9 +218,10 @@ class PagesTest extends GatewayConsoleTest {
                 "/accounts",
                 "/api-tokens")) {
             String page = browser.get(path).body();
-            assertThat(page.substring(page.indexOf("<main ")))
-                    .as(path)
-                    .doesNotContain("curl ", "rollcall node list --", "rollcall doctor --");
+            String main = page.substring(page.indexOf("<main "));
+            assertThat(main).as(path).doesNotContain("curl ", "rollcall node list --");
+            // Only the page that connects a node advises this command as a step of its own.
+            assertThat(main.contains("rollcall doctor --target")).as(path).isEqualTo(path.startsWith("/connect"));
             Matcher found = apiMenu.matcher(page);
             assertThat(found.find()).as(path).isTrue();
             HttpResponse<String> json = browser.get(found.group(1).replace("&amp;", "&"));

@@ -59,16 +59,17 @@ class IncidentsIT {
         clock.jump(Duration.ofHours(1));
         try (InProcessGateway gateway = builder.start()) {
             AdminCli admin = AdminCli.at(gateway);
-            awaitIncidents(admin, name, "unknown ended not_observed", "down ongoing server_failed");
+            awaitIncidents(admin, name, "down ongoing server_failed", "unknown ended not_observed");
 
-            JsonNode gap = incidents(admin, name).get(0);
+            JsonNode gap = incidents(admin, name).get(1);
             assertThat(Duration.between(time(gap, "start"), time(gap, "end"))).isGreaterThan(Duration.ofMinutes(59));
             ConsoleHttp console = new ConsoleHttp(gateway);
             console.signIn("admin", gateway.consolePassword());
             for (String page : List.of("/", "/namespaces/" + name)) {
                 assertThat(console.page(page))
-                        .containsPattern("(?s)<li data-health=\"unknown\">.*no gateway was running.*"
-                                + "<li data-health=\"down\">.*the server failed on node 1.*&lt;b&gt;disk full");
+                        .containsPattern(
+                                "(?s)<li data-health=\"down\">.*the server failed on node 1.*&lt;b&gt;disk full.*"
+                                        + "<li data-health=\"unknown\">.*no gateway was running");
             }
             assertThat(console.page("/namespaces/" + name)).containsPattern("<rect class=\"unknown\" x=\"9\\d");
         }
