@@ -34,7 +34,7 @@
         @elseif(model.diagnosis().problem().isPresent())
             <p class="small">This list updates automatically.</p>
         @else
-            <p class="small">This list updates automatically. If no step completes, the node cannot reach <code>${model.gateway().address()}</code>, or the node and the gateway do not trust each other's certificates. To find out which, run <code class="command">rollcall doctor --target ${model.gateway().address()} --credentials ${model.credentialsDirectory()}</code> on the node. If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page for users with access to all namespaces. In a gateway cluster, each gateway shows only its own refusals.</p>
+            <p class="small">This list updates automatically. If no step completes, the node cannot reach <code>${model.gateway().address()}</code>, or the node and the gateway do not trust each other's certificates. To find out which, copy the command line from the API menu on this page, and run it on the node. If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page for users with access to all namespaces. In a gateway cluster, each gateway shows only its own refusals.</p>
         @endif
     </section>
 </div>

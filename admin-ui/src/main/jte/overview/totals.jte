@@ -44,7 +44,7 @@
         @elseif(backup.isUnreadable())
             <p class="big muted">Unknown</p>
         @else
-            <p class="big">@template.part.ago(time = backup.last().get(), now = backup.now())</p>
+            <p class="big" title="${Formats.timestamp(backup.last().get())}">${Formats.duration(backup.age())} ago</p>
         @endif
         <p class="small">@if(backup.isOverdue())<span class="sign warning"><span aria-hidden="true">△</span> Overdue.</span> @elseif(backup.isClustered())At this gateway. @endif<a id="show-backups" href="/security#backups">How to back up</a></p>
     </div>

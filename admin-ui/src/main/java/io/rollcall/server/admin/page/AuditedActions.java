@@ -175,8 +175,8 @@ public final class AuditedActions {
                             "User {} could not perform {} because the audit log cannot be written",
                             user,
                             userAction.name());
-            throw new ServiceUnavailableResponse(
-                    "Nothing was changed: the audit log cannot be written. See the gateway log for details.");
+            throw new ServiceUnavailableResponse("Nothing was changed: the audit log cannot be written."
+                    + " For the cause, read " + GatewayLog.LOCATION + ".");
         }
         boolean isDone = false;
         try {

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.view;
 import io.rollcall.server.store.backup.BackupStamp;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,12 @@ import java.util.Optional;
 public record BackupView(Optional<Instant> last, boolean isClustered, String command, Instant now) {
     /** The threshold of the alert RollcallBackupOld, by which a daily backup has been missed. */
     private static final Duration MAX_AGE = Duration.ofHours(36);
+
+    /** Returns the age of the last backup, which must exist. An hour or more is rounded down to whole hours. */
+    public Duration age() {
+        Duration age = Duration.between(last.orElseThrow(), now);
+        return age.truncatedTo(age.toHours() > 0 ? ChronoUnit.HOURS : ChronoUnit.SECONDS);
+    }
 
     public boolean isUnreadable() {
         return last.filter(BackupStamp.UNREADABLE::equals).isPresent();

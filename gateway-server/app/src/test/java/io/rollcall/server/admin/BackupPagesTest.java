@@ -17,7 +17,7 @@ class BackupPagesTest extends GatewayConsoleTest {
                 .contains("Last backup", ">None<", "Set up backups")
                 .doesNotContain("Overdue");
 
-        stamp(Duration.ofHours(35));
+        stamp(Duration.ofHours(35).plusMinutes(20));
         assertThat(admin.get("/").body()).contains("35 h ago").doesNotContain("Overdue", "Set up backups");
 
         stamp(Duration.ofHours(37));
