@@ -41,9 +41,9 @@ class MentionedCommandsIT {
 
     private static final Pattern WORD = Pattern.compile("\\G *((?:'[^'\\n]*'|\"[^\"\\n]*\"|[^\\s'\"|&;<>#()\\[])+)");
 
-    /** The pages, and the refusals of enrollments, which pages quote. Only a command prints PasswordReset's errors. */
+    /** The pages, and the refusals and issues that pages quote. Only a command prints the errors of PasswordReset. */
     private static final Pattern CONSOLE_TEXTS =
-            Pattern.compile("admin-ui/src/main/(java|jte)/(?!.*PasswordReset).*|.*/src/main/.*/tenant/enroll/.*");
+            Pattern.compile("admin-ui/src/main/(java|jte)/(?!.*PasswordReset).*|.*/src/main/.*/(tenant/enroll|registry/health)/.*");
 
     /** Comments and log statements. */
     private static final Pattern NOT_SHOWN =
