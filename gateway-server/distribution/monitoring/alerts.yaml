@@ -69,8 +69,9 @@ groups:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           runbook: docs/reference/metrics.md#rollcallfiledescriptorslow
 
-      # A backup at any gateway covers the gateway cluster. The last week counts, so that the alert neither fires while
-      # the gateway with the newest backup restarts, nor ends when that gateway loses its time stamp.
+      # A backup at any gateway covers the gateway cluster. The rule uses the newest time stamp that any gateway has
+      # reported in the last seven days. The alert therefore neither fires while the gateway with the newest backup
+      # restarts, nor ends when that gateway loses its time stamp.
       - alert: RollcallBackupOld
         expr: time() - max by (job) (max_over_time(rollcall_backup_timestamp_seconds{job="rollcall"}[7d])) > 36 * 3600
         for: 1h

@@ -109,7 +109,7 @@ class EpochRequester:
         for first in range(0, len(response.to_probe), _MAX_CONCURRENT_PROBES):
             batch = response.to_probe[first : first + _MAX_CONCURRENT_PROBES]
             with ThreadPoolExecutor(len(batch), "rollcall-probe") as executor:
-                running = [member for member, accepts in zip(batch, executor.map(_is_running, batch)) if accepts]
+                running = [member for member, accepts in zip(batch, executor.map(is_running, batch)) if accepts]
             if running:
                 self._presumed_running_until = time.monotonic() + self._loop.registration.node_timeout
                 response.waiting_for = (
@@ -133,7 +133,7 @@ class EpochRequester:
         return response
 
 
-def _is_running(member: pb.ProbeTarget) -> bool:
+def is_running(member: pb.ProbeTarget) -> bool:
     """Raises OSError if no socket can be created, which proves nothing about the member."""
     try:
         with socket.create_connection((member.host, member.port), _PROBE_TIMEOUT):

@@ -159,7 +159,7 @@ class ClusterMember:
             yield start
             self.report_ready(start)
         except BaseException as e:
-            self.fail(e)
+            self.fail(None if isinstance(e, EpochEndedError) else e)  # The end of an epoch is not the server's fault.
             raise
 
     def wait_for_end(self) -> SessionState:

@@ -36,6 +36,7 @@ from ._backoff import Failure
 from ._credentials import NodeCredentials
 from ._description import NodeDescription
 from ._epoch_file import EpochFile
+from ._errors import EpochEndedError
 from ._model import ClusterStart, Health, Leadership, NodeList, Registration, Revision, Stats
 from ._peer_tls import PeerTls
 from ._session_events import SessionListener, SessionState
@@ -149,7 +150,7 @@ class ClusterMember(_Closing):
             yield start
             await self.report_ready(start)
         except BaseException as e:
-            await self.fail(e)
+            await self.fail(None if isinstance(e, EpochEndedError) else e)
             raise
 
     async def wait_for_end(self) -> SessionState:

@@ -280,7 +280,7 @@ class GRPCGatewayClient:
         if self._interval is not None:
             session._heartbeat_interval = self._interval
         self._session, self._reporter = session, reporter
-        _crash.report_at_exit(self._target, session)
+        _crash.report_at_exit(self._target, session, *address, metadata)
         return session, reporter
 
     @property

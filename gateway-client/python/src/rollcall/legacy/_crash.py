@@ -4,14 +4,18 @@ import atexit
 import contextlib
 import logging
 import os
+import signal
+import socket
 import sys
 import threading
-from typing import Dict, Tuple
+import traceback
+from typing import Dict, Mapping, Tuple
 
 import grpc
 
 from .._calls import REMOVE_NODE, Calls
 from .._connections import Connections
+from .._epoch_requester import is_running
 from .._errors import CredentialsError, GatewayError
 from .._failure import failure_of
 from .._session import EligibleSession
@@ -21,17 +25,26 @@ _log = logging.getLogger("rollcall.legacy")
 _TIMEOUT = 3.0
 
 # The latest session by gateway address and node id. It stays here after shutdown(), which leaves the node listed.
-_sessions: Dict[Tuple[str, int], EligibleSession] = {}
+_sessions: Dict[Tuple[str, int], Tuple[EligibleSession, pb.ProbeTarget]] = {}
 
 
-def report_at_exit(target: str, session: EligibleSession) -> None:
-    _sessions[target, session.node_id] = session
+def report_at_exit(target: str, session: EligibleSession, host: str, port: int, metadata: Mapping[str, str]) -> None:
+    probe_port = metadata.get("port.probe", "")
+    server = pb.ProbeTarget(host=host, port=int(probe_port) if probe_port.isdecimal() else port)
+    _sessions[target, session.node_id] = session, server
 
 
 def current_failure() -> str:
     """Describes the exception of the enclosing ``finally`` or ``except`` block, or the one that ended the program."""
+    if _is_in_signal_handler():
+        return ""  # The signal may have interrupted a block that was recovering from an unrelated exception.
     has_ended = not threading.main_thread().is_alive() and not hasattr(sys, "ps1")  # A prompt survives exceptions.
     return failure_of(sys.exc_info()[1] or (getattr(sys, "last_value", None) if has_ended else None))
+
+
+def _is_in_signal_handler() -> bool:
+    handlers = [getattr(signal.getsignal(number), "__code__", None) for number in (signal.SIGINT, signal.SIGTERM)]
+    return any(frame.f_code in handlers for frame, _line in traceback.walk_stack(None))
 
 
 def failure_request(session: EligibleSession, failure: str) -> pb.RemoveNodeRequest:
@@ -43,21 +56,36 @@ def _report_uncaught_exception() -> None:
     """No waiting node probes a member that has reported a failure (B4), so its server must be about to stop.
 
     Unlike ``sys.excepthook``, this function runs only after all threads that keep the process alive have terminated.
-    A child process could be the server, so the lease of a program that has one is left to expire.
+    The lease is left to expire if the server may outlive the program: if the program has a child process, or if another
+    process accepts connections at the node's address.
     """
     failure = current_failure()
     if not failure or not _sessions or _has_child_process():
         return
-    for (target, node_id), session in list(_sessions.items()):
+    for (target, node_id), (session, server) in list(_sessions.items()):
         previous = session._calls.connections
-        if previous.is_inherited:
-            continue
-        session._abandon()
         try:
+            if previous.is_inherited or (not _has_socket_at(server.port) and is_running(server)):
+                continue
+            session._abandon()
             with contextlib.closing(Connections([target], previous.credentials, None)) as connections:
                 Calls(connections, _TIMEOUT).call_without_threads(REMOVE_NODE, failure_request(session, failure))
-        except (grpc.RpcError, GatewayError, CredentialsError) as e:
+        except (grpc.RpcError, GatewayError, CredentialsError, OSError) as e:
             _log.info("Node %s could not report its failure, so its lease is left to expire: %s", node_id, e)
+
+
+def _has_socket_at(port: int) -> bool:
+    """Returns whether this process has a socket that is bound to the port."""
+    for descriptor in os.listdir("/dev/fd"):
+        # Most descriptors are not sockets, and the one that listed the directory is already closed.
+        with contextlib.suppress(OSError):
+            candidate = socket.socket(fileno=int(descriptor))
+            try:
+                if candidate.family in (socket.AF_INET, socket.AF_INET6) and candidate.getsockname()[1] == port:
+                    return True
+            finally:
+                candidate.detach()
+    return False
 
 
 def _has_child_process() -> bool:

@@ -186,6 +186,9 @@ public final class ClusterMember implements AutoCloseable {
             ClusterStart start = awaitStart();
             starter.start(start);
             reportReady(start);
+        } catch (EpochEndedException e) {
+            close(); // The end of an epoch is not the server's fault.
+            throw e;
         } catch (Throwable e) {
             fail(e);
             throw e;

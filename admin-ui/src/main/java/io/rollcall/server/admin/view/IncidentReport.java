@@ -52,7 +52,7 @@ public record IncidentReport(List<Period> periods, boolean hasOlder, Instant rec
                     gap.from(),
                     Optional.ofNullable(gap.until()),
                     "not_observed",
-                    "no gateway was running with a working store",
+                    "no gateway was running, or incidents could not be recorded",
                     Optional.empty(),
                     Optional.empty());
         }

@@ -88,6 +88,18 @@ class RecordFixturesTest {
                 .toList();
     }
 
+    static List<Sample> restrictingSamples() {
+        return jsonSamples().stream()
+                .filter(sample -> !sample.kind().isHistory())
+                .toList();
+    }
+
+    static List<Sample> historySamples() {
+        return jsonSamples().stream()
+                .filter(sample -> sample.kind().isHistory())
+                .toList();
+    }
+
     private static Class<?> typeOf(Kind kind) throws ClassNotFoundException {
         return switch (kind) {
             case SESSION -> Class.forName("io.rollcall.server.admin.signin.Sessions$StoredSession");
@@ -207,7 +219,7 @@ class RecordFixturesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("jsonSamples")
+    @MethodSource("restrictingSamples")
     void d3_atStartup_anUnreadableRecord_stopsItsNamespace_orElseTheGateway(Sample sample) throws Exception {
         store.put(sample.kind(), sample.key(), sample.withUnknownField());
         DamagedRecords damaged = new DamagedRecords(store);
@@ -224,7 +236,7 @@ class RecordFixturesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("jsonSamples")
+    @MethodSource("restrictingSamples")
     void d3_anUnreadableChange_deniesAccess_whetherAWatchOrAWriteFindsIt(Sample sample) throws Exception {
         for (boolean isNotified : List.of(true, false)) {
             store.put(sample.kind(), sample.key(), sample.json());
@@ -239,6 +251,22 @@ class RecordFixturesTest {
             assertKept(sample, records);
             assertDenied(sample, records, damaged);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("historySamples")
+    void h5_anUnreadableRecordOfHistory_isDeleted_andStopsNothing(Sample sample) throws Exception {
+        DamagedRecords damaged = new DamagedRecords(store);
+        store.put(sample.kind(), sample.key(), sample.withUnknownField());
+
+        StoredRecords<?> records = new StoredRecords<>(damaged, sample.kind(), typeOf(sample.kind()));
+        assertThat(store.get(sample.kind(), sample.key())).as("after a start").isNull();
+
+        store.put(sample.kind(), sample.key(), sample.withUnknownField());
+        store.notifyListeners();
+        assertThat(store.get(sample.kind(), sample.key())).as("after a change").isNull();
+        assertThat(records.all()).isEmpty();
+        assertThat(damaged.problems()).isEmpty();
     }
 
     private static void assertDenied(Sample sample, StoredRecords<?> records, DamagedRecords damaged) {

@@ -63,7 +63,9 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
         Map<NamespaceName, Sample> samples = new HashMap<>();
         for (Sample sample : RecordFixturesTest.samples()) {
             NamespaceName name = new NamespaceName("kind-" + sample.kind().ordinal());
-            if (sample.kind().belongsToNamespace() && samples.putIfAbsent(name, sample) == null) {
+            if (sample.kind().belongsToNamespace()
+                    && !sample.kind().isHistory()
+                    && samples.putIfAbsent(name, sample) == null) {
                 new TestEnrollment(fixture).create(name.value());
                 Waiting.await().until(() -> registry.find(name).isPresent());
 
@@ -86,6 +88,6 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
                     .isIn(200, 202);
         }
         Waiting.await().until(() -> registry.damaged().isEmpty());
-        assertThat(store.content() + fixture.records(Kind.INCIDENTS)).doesNotContain("restriction");
+        assertThat(store.content()).doesNotContain("restriction");
     }
 }

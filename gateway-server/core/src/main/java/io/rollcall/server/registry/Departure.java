@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param endedAt the wall-clock time at which the session ended
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
  * @param failure the node's own text if the kind is {@code FAILED}, and otherwise empty
- * @param crashes how often the node has failed or stopped responding while it was ready, since it last ran stably
+ * @param crashes how often the node has failed or stopped responding after it had become ready, since it last ran stably
  */
 public record Departure(
         Kind kind,
@@ -84,7 +84,7 @@ public record Departure(
             since = previous.orElseThrow().since;
         }
         // A node that never becomes ready has one continuous fault, which must end as soon as it is repaired.
-        boolean wasReady = !node.role().isJoining() && !node.role().isUnready();
+        boolean wasReady = !node.role().isJoining();
         int crashes = (isRepeatedCrash ? previous.orElseThrow().crashes : 0) + (kind.isCrash() && wasReady ? 1 : 0);
         return new Departure(
                 kind, bootstrap.epoch(), since, now, hasDisk, details.address(), software, failure, crashes);
@@ -92,7 +92,7 @@ public record Departure(
 
     /** Returns the record for a session whose node continues with another one, or null if the health needs none. */
     static @Nullable Departure ofInterruption(NamespaceState state, Node node, SessionEnd.Reason reason, Instant now) {
-        // A running process replaces its own session only in a new epoch (B5), so this process has been killed.
+        // A client replaces its own session in a new epoch (B5). In the same epoch, its process was probably killed.
         if (reason == SessionEnd.Reason.REPLACED
                 && node.epoch() == state.bootstrap().epoch()) {
             return of(state, node, Kind.SILENT, "", now);

@@ -12,13 +12,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wraps the store of records so that the gateway runs even if a record of one namespace is damaged. That namespace is
- * not served, because the record may have been a revocation (D3). Damage to any other record still stops the start.
- * Thread-safe.
+ * not served, because the record may have been a revocation (D3). A damaged record of past incidents restricts
+ * nothing, and is deleted (H5). Damage to any other record still stops the start. Thread-safe.
  */
 public final class DamagedRecords implements RecordStore {
+    private static final Logger log = LoggerFactory.getLogger(DamagedRecords.class);
+
     private final RecordStore store;
     private final Map<NamespaceName, Map<String, Change>> removals = new ConcurrentHashMap<>();
     private final Map<NamespaceName, String> problems = new ConcurrentHashMap<>();
@@ -30,6 +34,10 @@ public final class DamagedRecords implements RecordStore {
 
     @Override
     public boolean quarantine(Kind kind, String key, String json) {
+        if (kind.isHistory()) {
+            discardHistory(new Change(kind, key, json, null));
+            return true;
+        }
         Optional<NamespaceName> namespace =
                 NamespaceName.parse(key.split("/", 2)[0]).filter(name -> kind.belongsToNamespace());
         namespace.ifPresent(name -> {
@@ -40,6 +48,17 @@ public final class DamagedRecords implements RecordStore {
             onQuarantine.accept(name, problem);
         });
         return namespace.isPresent();
+    }
+
+    /** If the deletion fails, the record's next writer finds the record again, which repeats this call. */
+    private void discardHistory(Change removal) {
+        String key = Printable.line(removal.key());
+        log.warn("Deleting the {} record '{}', which cannot be read", removal.kind(), key);
+        try {
+            store.commit(List.of(removal));
+        } catch (IOException e) {
+            log.warn("Cannot delete the {} record '{}': {}", removal.kind(), key, e.getMessage());
+        }
     }
 
     /** Reports the known {@link #problems} to the listener, and then each further record that is quarantined. */

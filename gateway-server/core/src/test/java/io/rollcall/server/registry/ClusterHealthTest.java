@@ -164,6 +164,8 @@ class ClusterHealthTest {
             memory 3, expire 3, wait 100, expire 2, wait 30                 | degraded 1/2
             service 1 2, expire 2, wait 120                                 | healthy 1/1
             etcd 3, service 8 9, expire 9, wait 120                         | healthy 4/4
+            memory 1, service 8 9, expire 9, wait 900, stop 8 1             | empty 0/0
+            memory 1, service 8 9, expire 8 9, wait 900, expire 1           | down 0/3
             memory 3, crash 3, wait 900                                     | degraded 2/3
             memory 3, unready 3, wait 900                                   | degraded 2/3
             memory 3, expire 1 2 3, wait 900                                | down 0/3
@@ -337,6 +339,7 @@ class ClusterHealthTest {
             ratis 3     | join 3, ready 3
             ratis 3     | suspect 3, join 3, ready 3
             etcd 3      | crash 3, join 3, ready 3
+            etcd 3      | unready 3, crash 3, join 3, ready 3
             service 1 3 | service 3
             """)
     void h2_aNodeThatCrashes16TimesIn18Minutes_isOneFault_evenWhileItIsReady(String cluster, String restart) {

@@ -42,8 +42,8 @@ class MentionedCommandsIT {
     private static final Pattern WORD = Pattern.compile("\\G *((?:'[^'\\n]*'|\"[^\"\\n]*\"|[^\\s'\"|&;<>#()\\[])+)");
 
     /** The pages, and the refusals and issues that pages quote. Only a command prints the errors of PasswordReset. */
-    private static final Pattern CONSOLE_TEXTS =
-            Pattern.compile("admin-ui/src/main/(java|jte)/(?!.*PasswordReset).*|.*/src/main/.*/(tenant/enroll|registry/health)/.*");
+    private static final Pattern CONSOLE_TEXTS = Pattern.compile(
+            "admin-ui/src/main/(java|jte)/(?!.*PasswordReset).*|.*/src/main/.*/(tenant/enroll|registry/health)/.*");
 
     /** Comments and log statements. */
     private static final Pattern NOT_SHOWN =

@@ -1,6 +1,7 @@
 package io.rollcall.client.internal.session;
 
 import io.rollcall.text.Printable;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -28,7 +29,7 @@ public final class Crashes {
 
     /** Returns the failure with which the JVM is exiting, or an empty string. */
     static String uncaught() {
-        return UNCAUGHT.get();
+        return Objects.requireNonNull(UNCAUGHT.get());
     }
 
     /** See {@link io.rollcall.client.GatewayClient#exitWithFailure}. */

@@ -55,7 +55,9 @@ public final class RecordTypes {
 
     /** Returns whether a gateway would refuse the record. A gateway ignores the kinds that it does not know. */
     public static boolean isDamaged(RawRecord record) {
-        return Stream.of(Kind.values()).filter(record::hasKind).anyMatch(kind -> !isReadable(kind, record.json()));
+        return Stream.of(Kind.values())
+                .filter(record::hasKind)
+                .anyMatch(kind -> !kind.isHistory() && !isReadable(kind, record.json()));
     }
 
     private static boolean isReadable(Kind kind, String json) {

@@ -63,7 +63,7 @@ public final class ClusterHealth {
     private final Optional<Instant> since;
     private final Software software;
 
-    /** When the same snapshot gets another result, because a restart loop ends or an ephemeral node is given up. */
+    /** The end of a restart loop, or of the wait for an ephemeral node, changes the result at this time. */
     private Instant validUntil = Instant.MAX;
 
     /** The reference is soft, so that a result which nobody requests again does not keep an old snapshot in memory. */
@@ -113,6 +113,8 @@ public final class ClusterHealth {
         state.liveNodes().forEach(node -> addRestartLoop(node, now));
         if (readyMembers == 0 && !hasMissingDisk && hasFinishedAt(lastRetirement)) {
             awaitedEligible.clear();
+            awaited.removeIf(node ->
+                    wasSilentAt(node, lastRetirement) && machine(node.id()).isEphemeral());
         }
         awaited.addAll(awaitedEligible);
         awaited.sort(Comparator.comparing(NodeHealth::id));
@@ -207,9 +209,11 @@ public final class ClusterHealth {
 
     /** A job that lost some workers, and whose other workers have left since, has finished rather than failed. */
     private boolean hasFinishedAt(Instant lastRetirement) {
-        return awaitedEligible.stream()
-                .allMatch(node -> node.reason() == NodeHealth.Reason.NO_HEARTBEATS
-                        && node.since().isBefore(lastRetirement));
+        return awaitedEligible.stream().allMatch(node -> wasSilentAt(node, lastRetirement));
+    }
+
+    private static boolean wasSilentAt(NodeHealth node, Instant time) {
+        return node.reason() == NodeHealth.Reason.NO_HEARTBEATS && node.since().isBefore(time);
     }
 
     private Health decide() {

@@ -51,8 +51,8 @@ final class EphemeralNodes {
     }
 
     /**
-     * Members that could not elect a leader by the deadline may have lost their quorum with the node. A later election
-     * has another cause, and must not bring back the nodes that the cluster has done without.
+     * Members that could not elect a leader by the deadline may have lost their quorum with the node. If the leader is
+     * lost only after the deadline, that has another cause, and the node is not expected again.
      */
     private boolean isLeaderlessSince(Instant deadline) {
         return state.leader().term() > 0

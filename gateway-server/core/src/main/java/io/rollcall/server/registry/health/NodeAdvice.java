@@ -36,7 +36,8 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
                 "the node must register again in the current epoch;"
                         + " if it belongs to the old cluster, keep its data, and stop it";
             default ->
-                readLog() + "; if it names no cause, run 'rollcall doctor --credentials DIR' there,"
+                readLog() + "; if it names no cause, run 'rollcall doctor --credentials DIR' "
+                        + (isPod() ? "in the pod," : "there,")
                         + " which checks that the members can reach each other";
         };
     }

@@ -179,12 +179,12 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         return new Stored(found.getModRevision() == 0 ? null : decode(kind, key, found), found.getModRevision());
     }
 
-    /** Returns a text that is not JSON for a namespace's damaged record, so that it can be quarantined and deleted. */
+    /** Returns a text that is not JSON for a damaged record that can be quarantined, or deleted as history. */
     static String decode(Kind kind, String key, KeyValue value) throws IOException {
         try {
             return ChecksummedValue.read(ROW, kind.name() + "/" + key, 0, value.getValue());
         } catch (IOException e) {
-            if (kind.belongsToNamespace()) {
+            if (kind.belongsToNamespace() || kind.isHistory()) {
                 return damaged(value);
             }
             throw e;

@@ -173,7 +173,7 @@ public interface RecordStore {
     /**
      * Reports a record that cannot be parsed, at startup or later. A record may be reported repeatedly.
      *
-     * @return whether the record's namespace is no longer served, so that the gateway can run without the record
+     * @return whether the gateway can run without the record, for example because its namespace is no longer served
      */
     default boolean quarantine(Kind kind, String key, String json) {
         return false;

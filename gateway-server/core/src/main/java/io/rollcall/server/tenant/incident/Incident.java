@@ -39,7 +39,7 @@ public record Incident(
             int notReady,
             @Nullable Quotation quotation) {
 
-        /** An issue that is older than this did not cause a change of the health, if a newer one exists. */
+        /** When a cause is chosen, the issues that began within this time are preferred. */
         private static final Duration RECENT = Duration.ofMinutes(2);
 
         /** Chooses the first of the recent issues. A member that has been missing for days is not why a cluster stops. */
@@ -55,13 +55,22 @@ public record Incident(
                     .orElse(new Cause("no_leader", "the cluster had no leader", notReady, null));
         }
 
+        /** Returns whether the earlier cause was one crash of the restart loop that this cause names. */
+        boolean isLoopOf(Cause earlier) {
+            return code.equals("restart_loop")
+                    && List.of("no_heartbeats", "rejoining", "server_failed").contains(earlier.code);
+        }
+
         private static @Nullable Quotation quotationIn(Issue issue) {
             return issue.message().isEmpty()
                     ? null
                     : new Quotation(issue.nodes().get(0), issue.message());
         }
 
-        /** The nodes of one fault are noticed seconds apart, and a node may explain itself after it has failed. */
+        /**
+         * Returns whether this cause describes the same fault in more detail. The nodes of one fault are noticed seconds
+         * apart, and a node may explain itself after it has failed.
+         */
         boolean completes(Cause earlier) {
             boolean addsQuotation = summary.equals(earlier.summary) && earlier.quotation == null;
             return code.equals(earlier.code) && (notReady > earlier.notReady || addsQuotation);

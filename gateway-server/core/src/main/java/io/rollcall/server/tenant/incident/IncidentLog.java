@@ -51,7 +51,9 @@ public record IncidentLog(
             return resumeOrAdd(seen);
         } else if (ongoing.down() == seen.down()) {
             boolean isCompleted = isBrief(ongoing.start(), now) && seen.cause().completes(ongoing.cause());
-            return isCompleted ? withoutLast().plus(ongoing.with(seen.cause())) : this;
+            return isCompleted || seen.cause().isLoopOf(ongoing.cause())
+                    ? withoutLast().plus(ongoing.with(seen.cause()))
+                    : this;
         } else if (seen.down() && isBrief(ongoing.start(), now)) {
             return withoutLast().resumeOrAdd(seen.startingAt(ongoing.start()));
         }

@@ -68,6 +68,17 @@ class IncidentLogTest {
     }
 
     @ParameterizedTest(name = "{0}")
+    @CsvSource({"no_heartbeats, restart_loop", "server_failed, restart_loop", "stopped, stopped"})
+    void aRestartLoop_replacesOnlyACauseThatWasOneOfItsCrashes(String first, String expected) {
+        log = log.failing(new Incident(false, Instant.EPOCH, null, new Incident.Cause(first, "", 1, null), null));
+        Incident.Cause loop = new Incident.Cause("restart_loop", "", 0, null);
+
+        log = log.failing(new Incident(false, Instant.ofEpochSecond(300), null, loop, null));
+
+        assertThat(log.incidents()).map(incident -> incident.cause().code()).containsExactly(expected);
+    }
+
+    @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             5 20 10     | 20
             86400 5 20  | 20
