@@ -150,8 +150,8 @@ class ExpiryIT {
         assertThat(admin.page("/namespaces/alpha/nodes/1"))
                 .contains("Likely cause: token expired", "issue a new token");
         assertThat(admin.page("/namespaces/alpha/nodes/2")).contains("Likely cause: certificate blocked");
-        await().untilAsserted(() ->
-                assertThat(admin.page("/namespaces/alpha/nodes/3")).contains("KeepAlive request from node 3"));
+        await().untilAsserted(() -> assertThat(admin.page("/api/v1/audit?namespace=alpha&node=3"))
+                .contains("KeepAlive request from node 3"));
         assertThat(admin.page("/namespaces/alpha/nodes/3"))
                 .contains("check the machine and its network path")
                 .doesNotContainIgnoringCase("likely cause");

@@ -216,6 +216,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     @Override
     public void close() {
         thread.shutdown();
-        Uninterruptibles.awaitTerminationUninterruptibly(thread, TICK);
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(thread, TICK)) {
+            log.debug("Closing the store while the recorder of incidents is still waiting for it");
+        }
     }
 }
