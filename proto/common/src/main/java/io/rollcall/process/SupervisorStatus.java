@@ -31,6 +31,9 @@ public record SupervisorStatus(
 
     public static final String NO_CA = "none";
 
+    /** The value of {@code waitingFor} during the handover of the CA, which is a normal step for a new member. */
+    public static final String CLUSTER_CA = "the cluster's CA";
+
     public static final String ROLE_KEY = PREFIX + "role";
 
     /** The public key to which a node requests the cluster's CA to be encrypted. The gateway audits each new value. */

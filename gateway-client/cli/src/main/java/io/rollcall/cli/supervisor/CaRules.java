@@ -45,7 +45,7 @@ final class CaRules {
                 .filter(peer -> peer.omits(self))
                 .findFirst()
                 .map(peer -> "the cluster's CA, and for " + peer.describeOmission(self))
-                .orElse("the cluster's CA");
+                .orElse(SupervisorStatus.CLUSTER_CA);
         return new Outcome(state, event, used);
     }
 

@@ -219,9 +219,7 @@ class PagesTest extends GatewayConsoleTest {
                 "/api-tokens")) {
             String page = browser.get(path).body();
             String main = page.substring(page.indexOf("<main "));
-            assertThat(main).as(path).doesNotContain("curl ", "rollcall node list --");
-            // Only the page that connects a node advises this command as a step of its own.
-            assertThat(main.contains("rollcall doctor --target")).as(path).isEqualTo(path.startsWith("/connect"));
+            assertThat(main).as(path).doesNotContain("curl ", "rollcall node list --", "rollcall doctor --");
             Matcher found = apiMenu.matcher(page);
             assertThat(found.find()).as(path).isTrue();
             HttpResponse<String> json = browser.get(found.group(1).replace("&amp;", "&"));

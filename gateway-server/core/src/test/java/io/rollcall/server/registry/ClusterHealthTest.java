@@ -131,6 +131,9 @@ class ClusterHealthTest {
             memory 3, crash 3, stop 1 2                             | down 0/1     | server_failed
             memory 1, crash 1, join 1                               | down 0/1     | no_ready_member
             memory 1, join 1                                        | down 0/1     | no_ready_member
+            etcd 2, awaitCa 3                                       | forming 2/3  |
+            etcd 2, awaitCa 3, wait 400                             | forming 2/3  | starting
+            etcd 3, expire 3, awaitCa 3                             | degraded 2/3 | cannot_start
             torchrun 2                                              | forming 2/2  |
             torchrun 2, lead 1                                      | healthy 2/2  |
             torchrun 2, lead 1, withdraw 1                          | forming 2/2  |
@@ -511,6 +514,10 @@ class ClusterHealthTest {
         long epoch = alpha.state().bootstrap().epoch();
         switch (verb) {
             case "etcd", "galera", "ratis", "torchrun", "wrapped", "memory" -> form(verb, node);
+            case "awaitCa" -> {
+                metadata = Map.of("rollcall.waiting-for", SupervisorStatus.CLUSTER_CA);
+                register(node, NodeRole.JOINING);
+            }
             case "role" -> capabilities = List.of("role-" + node);
             case "wait" -> alpha.now = alpha.now.plusSeconds(node);
             case "join" -> register(node, NodeRole.JOINING);

@@ -70,7 +70,8 @@ class EnrollmentBrowserIT {
                 check("connected");
 
                 assertThat(run(command, "second")).contains("already used");
-                assertThat(step(0)).containsText(Pattern.compile("already used by node/1[\\s\\S]*rollcall node revoke orders"));
+                assertThat(step(0))
+                        .containsText(Pattern.compile("already used by node/1[\\s\\S]*rollcall node revoke orders"));
                 page.reload();
                 assertThat(step(1)).containsText("Enrolled as node 1");
                 assertThat(page.content()).doesNotContain("rollcall1.");

@@ -155,7 +155,7 @@ class NightIT {
             assertThat(incidents("billing"))
                     .containsPattern("degraded" + period + "node 3 \\(billing-3\\) stopped sending heartbeats");
             assertThat(incidents("archive")).contains("went offline", "muted: maintenance");
-            assertThat(incidents("catalog") + incidents("workers")).doesNotContain(" down ", " now ");
+            assertThat(incidents("catalog") + incidents("workers")).doesNotContain(" down ", " now ", "cannot start");
         });
     }
 

@@ -106,6 +106,10 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         if (node.status() != NodeStatus.ACTIVE) {
             reason = Reason.NO_HEARTBEATS;
             message = "";
+        } else if (unresolved.isEmpty()
+                && step == Reason.STARTING
+                && status.waitingFor().equals(SupervisorStatus.CLUSTER_CA)) {
+            reason = step;
         } else if (!status.waitingFor().isEmpty()) {
             reason = Reason.CANNOT_START;
         } else if (state == NodeState.UNREADY) {

@@ -73,7 +73,23 @@ public record Incident(
          */
         boolean completes(Cause earlier) {
             boolean addsQuotation = summary.equals(earlier.summary) && earlier.quotation == null;
-            return code.equals(earlier.code) && (notReady > earlier.notReady || addsQuotation);
+            return code.equals(earlier.code)
+                    ? notReady > earlier.notReady || addsQuotation
+                    : earlier.isTransition() && !isTransition();
+        }
+
+        /** Returns whether this cause may be another flap of the earlier fault. Any other cause must not be hidden. */
+        boolean mayRepeat(Cause earlier) {
+            return code.equals(earlier.code)
+                    || isTransition()
+                    || earlier.isTransition()
+                    || isLoopOf(earlier)
+                    || earlier.isLoopOf(this);
+        }
+
+        /** A node passes through these states whenever it stops or starts, so they do not say why it does. */
+        private boolean isTransition() {
+            return code.equals("rejoining") || (code.equals("cannot_serve") && quotation == null);
         }
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   observed                                              recorded
- *   down, healthy for 20 s, down                          one incident: down
+ *   down, healthy for 20 s, down for the same reason      one incident: down
  *   degraded for 15 s, down, degraded for 10 s, healthy   one incident: down
  *   degraded for an hour, down, degraded for an hour      three incidents
  * </pre>
@@ -77,6 +77,7 @@ public record IncidentLog(
     private IncidentLog resumeOrAdd(Incident seen) {
         return last().filter(last -> last.down() == seen.down())
                 .filter(last -> isBrief(Objects.requireNonNull(last.end()), seen.start()))
+                .filter(last -> seen.cause().mayRepeat(last.cause()))
                 // A real fault must not pass for the planned work that preceded it.
                 .filter(last -> last.muteReason() == null || seen.muteReason() != null)
                 .map(last -> withoutLast().plus(last.resumed()))

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * An observation has a time in seconds, a health and a cause. The cause "b2" has the code b, and two nodes that are not
- * ready. "b2q" adds a quotation, and "b2m" is observed during a mute.
+ * ready. "b2q" adds a quotation, and "b2m" is observed during a mute. The code r stands for "rejoining".
  */
 class IncidentLogTest {
     private IncidentLog log = IncidentLog.empty(new Ref("alpha", "id"));
@@ -30,22 +30,25 @@ class IncidentLogTest {
             5 down a1                                                       | down 5- a1
             5 down a1, 200 down b2, 300 ok                                  | down 5-300 a1
             5 degraded a1, 6 ok                                             | degraded 5-6 a1
-            0 down a1, 10 ok, 69 down b1, 80 ok                             | down 0-80 a1
-            0 down a1, 10 ok, 70 down b1, 80 ok                             | down 0-10 a1, down 70-80 b1
-            0 degraded a1, 9 ok, 20 degraded b1, 29 ok, 40 degraded c1      | degraded 0- a1
+            0 down a1, 10 ok, 69 down a2, 80 ok                             | down 0-80 a1
+            0 down a1, 10 ok, 20 down b1, 80 ok                             | down 0-10 a1, down 20-80 b1
+            0 down a1, 10 ok, 20 down r1, 80 ok                             | down 0-80 a1
+            0 down r1, 2 down a1, 9 down r1                                 | down 0- a1
+            0 down a1, 10 ok, 70 down a2, 80 ok                             | down 0-10 a1, down 70-80 a2
+            0 degraded a1, 9 ok, 20 degraded a2, 29 ok, 40 degraded a3      | degraded 0- a1
             0 degraded a1, 15 down b3, 240 degraded c1, 250 ok              | down 0-250 b3
             0 degraded a1, 900 down b3, 990 degraded a1                     | degraded 0-900 a1, down 900-990 b3, degraded 990- a1
             0 down a3, 90 degraded b1, 150 ok                               | down 0-90 a3, degraded 90-150 b1
-            0 down a3, 90 degraded b1, 120 down c3, 200 ok                  | down 0-200 a3
-            0 down a3, 90 ok, 100 degraded b1, 110 down c3                  | down 0- a3
+            0 down a3, 90 degraded b1, 120 down a2, 200 ok                  | down 0-200 a3
+            0 down a3, 90 ok, 100 degraded b1, 110 down a2                  | down 0- a3
             0 down a3, 9 ok, 20 degraded b1, 25 ok, 50 degraded b1, 55 ok   | down 0-9 a3, degraded 20-55 b1
             0 degraded a1, 9 ok, 20 down b3                                 | degraded 0-9 a1, down 20- b3
             0 down a1, 2 down a2, 9 down a1                                 | down 0- a2
             0 down a1, 2 down a1q, 9 down a1                                | down 0- a1q
             0 down a1, 2 down b2                                            | down 0- a1
             0 down a1, 60 down a2                                           | down 0- a1
-            0 down a1m, 90 ok, 100 down b1                                  | down 0-90 a1m, down 100- b1
-            0 down a1m, 90 ok, 100 down b1m                                 | down 0- a1m
+            0 down a1m, 90 ok, 100 down a1                                  | down 0-90 a1m, down 100- a1
+            0 down a1m, 90 ok, 100 down a2m                                 | down 0- a1m
             900 down a1, 100 ok                                             | down 900-900 a1
             """)
     void h5_observations_becomeIncidents(String observations, @Nullable String expected) {
@@ -104,7 +107,7 @@ class IncidentLogTest {
         }
         String text = words.get(2);
         Incident.Cause cause = new Incident.Cause(
-                text.substring(0, 1),
+                text.startsWith("r") ? "rejoining" : text.substring(0, 1),
                 text.substring(0, 2),
                 text.charAt(1) - '0',
                 text.endsWith("q") ? new Incident.Quotation(1, "disk full") : null);
