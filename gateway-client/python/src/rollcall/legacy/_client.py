@@ -383,10 +383,12 @@ class GRPCGatewayClient:
             self.is_registered = False
             if self._session is not None and (failure := _crash.current_failure()):
                 request = _crash.failure_request(self._session, failure)
-                reply = self._call_or_none(
-                    "Reporting the failure", lambda: self._get_client()._calls.call(REMOVE_NODE, request)
-                )
-                return reply is not None and reply.status == "removed"
+
+                def report() -> bool:
+                    reply: pb.RemoveNodeResponse = self._get_client()._calls.call(REMOVE_NODE, request)
+                    return bool(reply.status == "removed")
+
+                return bool(self._call_or_none("Reporting the failure", report))
         return bool(self._call_or_none("Removing the node", lambda: self._get_client().evict(node_id)))
 
     def unregister_node(self, node_id: Optional[int] = None) -> bool:
