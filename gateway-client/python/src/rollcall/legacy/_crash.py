@@ -53,9 +53,12 @@ def failure_request(session: EligibleSession, failure: str) -> pb.RemoveNodeRequ
 
 @atexit.register
 def _report_uncaught_exception() -> None:
-    """No waiting node probes a member that has reported a failure (B4), so its server must be about to stop.
+    """Reports the exception that has ended the program, for each node that is still listed.
 
-    Unlike ``sys.excepthook``, this function runs only after all threads that keep the process alive have terminated.
+    Once a member has reported a failure, a waiting node may start a new cluster without probing it (B4), so the
+    member's server must be about to stop. Unlike ``sys.excepthook``, this function runs only after all threads that
+    keep the process alive have terminated.
+
     The lease is left to expire if the server may outlive the program: if the program has a child process, or if another
     process accepts connections at the node's address.
     """

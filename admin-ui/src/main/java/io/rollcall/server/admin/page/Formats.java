@@ -138,8 +138,8 @@ public final class Formats {
 
     /** Formats an instant as the value of a {@code datetime-local} field, such as "2026-11-23T14:02". */
     public static String fieldValue(Instant instant) {
-        // Like a browser, toString omits zero seconds. Any other spelling would look like the user's input to
-        // filter.js.
+        // A browser omits zero seconds from a field's value, and so does toString. If the two spellings
+        // differed, filter.js would conclude that the user has edited the field.
         return LocalDateTime.ofInstant(instant, ZONE).toString();
     }
 }

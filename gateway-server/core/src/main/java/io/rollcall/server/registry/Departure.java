@@ -30,7 +30,7 @@ public record Departure(
     /** If a node crashes again within this time after its start, its previous fault continues. */
     private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
 
-    /** After this many crashes, a node is a fault even while it is ready. */
+    /** After this many crashes in a row, a node keeps its cluster degraded even while it is ready. */
     private static final int CRASHES_PER_RESTART_LOOP = 5;
 
     private static final int OVERHEAD_BYTES = 200;
@@ -83,7 +83,8 @@ public record Departure(
         if (isStillMissing || isRepeatedCrash) {
             since = previous.orElseThrow().since;
         }
-        // A node that never becomes ready has one continuous fault, which must end as soon as it is repaired.
+        // A node that crashes while it is still joining already degrades its cluster. If those crashes were
+        // counted, the cluster would stay degraded for a restart loop after the node had been repaired.
         boolean wasReady = !node.role().isJoining();
         int crashes = (isRepeatedCrash ? previous.orElseThrow().crashes : 0) + (kind.isCrash() && wasReady ? 1 : 0);
         return new Departure(

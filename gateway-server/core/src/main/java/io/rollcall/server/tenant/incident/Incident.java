@@ -39,7 +39,7 @@ public record Incident(
             int notReady,
             @Nullable Quotation quotation) {
 
-        /** When a cause is chosen, the issues that began within this time are preferred. */
+        /** An issue that began this shortly before an incident is more likely its cause than an older one. */
         private static final Duration RECENT = Duration.ofMinutes(2);
 
         /** Chooses the first of the recent issues. A member that has been missing for days is not why a cluster stops. */
