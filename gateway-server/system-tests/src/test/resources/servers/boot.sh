@@ -15,6 +15,10 @@ mount -t sysfs -o ro sysfs sys
 mount -t tmpfs -o mode=755 tmpfs run
 mount -t tmpfs -o mode=755 tmpfs dev
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
+# To start a unit with PrivateDevices, systemd copies the pseudo-terminals into that unit's own /dev.
+mkdir dev/pts
+mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
+ln -s pts/ptmx dev/ptmx
 
 if [ ! -d old-root ]; then
   mkdir old-root
