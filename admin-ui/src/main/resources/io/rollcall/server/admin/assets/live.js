@@ -14,7 +14,7 @@ let refreshPending = false; // True if a refresh was requested but had to wait, 
 let filtered = false; // True if the filter has changed since the last refresh. Forces a refresh even while paused.
 let disconnectedAt; // The time at which the event stream was lost, or undefined while it is connected.
 
-const clock = (date) => date.toLocaleTimeString('en-GB', { hour12: false, timeZone: 'UTC', timeZoneName: 'short' });
+const clock = (date) => `${date.toISOString().slice(11, 19)} UTC`;
 const shownParts = () => [...document.querySelectorAll('[data-hash]')].map((part) => part.dataset.hash).join(' ');
 
 function show(state, text) {

@@ -112,8 +112,9 @@ class LivePagesIT extends ChromiumIT {
         fixture.register("alpha", 41, List.of(TestNode.leader(1)));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
+        page.clock().setFixedTime("2027-01-03T00:27:39Z"); // An hour before 10 needs a leading zero.
         fixture.close();
-        assertThat(page.locator("#live-state")).hasText(Pattern.compile("Disconnected since \\d\\d:\\d\\d:\\d\\d UTC"));
+        assertThat(page.locator("#live-state")).hasText("Disconnected since 00:27:39 UTC");
         assertThat(page.locator("tr[data-node-id='1']")).isVisible();
         ConsoleBrowser.screenshot(page, "disconnected");
     }
