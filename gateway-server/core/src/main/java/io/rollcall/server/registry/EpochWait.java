@@ -119,16 +119,26 @@ public record EpochWait(
         return new EpochWait(Kind.RESET, waitingFor, null, List.of());
     }
 
-    /** Returns how an operator can end the wait. A reset would lock out the members that have the epoch's data. */
+    /** Returns how an operator can end the wait, for the log of a waiting node. */
     public String remedy(NamespaceName namespace, Bootstrap bootstrap) {
+        String lastResort = lastResort(namespace, bootstrap);
+        return kind == Kind.RETIRED && !bootstrap.hasDisks()
+                ? lastResort + "; a cluster that keeps its state only in memory needs no reset after "
+                        + policyCommand(namespace)
+                : lastResort;
+    }
+
+    /** Returns the quoted command that lets an in-memory cluster start again without a reset. */
+    public static String policyCommand(NamespaceName namespace) {
+        return "'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
+    }
+
+    /** Returns the action that ends the wait at a price. A reset locks out the members that have the epoch's data. */
+    public String lastResort(NamespaceName namespace, Bootstrap bootstrap) {
         if (kind == Kind.RETIRED) {
-            String reset = "all members have left; to start a new cluster, run 'rollcall cluster reset " + namespace
+            return "all members have left; to start a new cluster, run 'rollcall cluster reset " + namespace
                     + " --force --reason TEXT' with admin.json, or use the console; this locks out the old members,"
                     + " and gives up their data";
-            return bootstrap.hasDisks()
-                    ? reset
-                    : reset + "; a cluster that keeps its state only in memory needs no reset after"
-                            + " 'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
         }
         if (bootstrap.hasDisks()) {
             return Consequences.INSTEAD_OF_A_RESET;

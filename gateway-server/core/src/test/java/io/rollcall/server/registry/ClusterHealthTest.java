@@ -197,6 +197,26 @@ class ClusterHealthTest {
                 .isEqualTo(cluster.total());
     }
 
+    @ParameterizedTest(name = "{0} under {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            memory 1, crash 1           | ONCE       | true
+            memory 1, crash 1, join 1   | ONCE       | true
+            memory 1, crash 1           | WHEN_EMPTY | false
+            memory 2, crash 1           | ONCE       | false
+            etcd 1, crash 1             | ONCE       | false
+            service 1, crash 1          | ONCE       | false
+            """)
+    void theFirstAdvice_namesThePolicy_ifARestartedNodeWouldWait(
+            String history, BootstrapPolicy policy, boolean names) {
+        play(history);
+
+        Issue issue = issues(policy, alpha.now, alpha.now).get(0);
+
+        assertThat(issue.remedy().contains("--bootstrap-policy when-empty")).isEqualTo(names);
+        assertThat(issue.remedy()).doesNotContain("awaited nodes");
+        assertThat(issue.lastResort()).doesNotContain("when-empty");
+    }
+
     @ParameterizedTest(name = "{0} on {1}")
     @CsvSource(delimiter = '|', textBlock = """
             etcd 3, crash 2 3, unready 1        | host     | lost its quorum, journalctl, volume recover, join-token
@@ -297,11 +317,12 @@ class ClusterHealthTest {
                 .orElseThrow()
                 .remedy(new NamespaceName("alpha"), state.bootstrap());
 
-        for (String advice : List.of(forTheNode, issues().get(0).lastResort())) {
-            assertThat(List.of("cluster reset", "when-empty", "volume recover"))
-                    .filteredOn(advice::contains)
-                    .containsExactly(expected.split(", "));
-        }
+        List<String> phrases = List.of("cluster reset", "when-empty", "volume recover");
+        assertThat(phrases).filteredOn(forTheNode::contains).containsExactly(expected.split(", "));
+        // An issue names the policy in its first advice.
+        assertThat(phrases)
+                .filteredOn(issues().get(0).lastResort()::contains)
+                .containsExactly(expected.replace(", when-empty", ""));
     }
 
     @Test

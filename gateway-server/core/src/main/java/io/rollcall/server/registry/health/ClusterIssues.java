@@ -109,7 +109,7 @@ public record ClusterIssues(
                 summary + (cluster.hasLostQuorum() ? ", and the cluster has lost its quorum" : ""),
                 earliest(nodes),
                 consequence(reason, ids.size()),
-                advice.remedy(reason),
+                advice.remedy(reason) + (reason == Reason.SERVER_FAILED ? warningAboutRestart() : ""),
                 lastResort(reason, advice),
                 ids,
                 nodes.get(0).message());
@@ -146,7 +146,7 @@ public record ClusterIssues(
         if (hasDisks && cluster.health() == Health.DOWN) {
             return EpochWait.in(cluster.state(), policy)
                     .filter(wait -> wait.kind() == EpochWait.Kind.RETIRED)
-                    .map(wait -> wait.remedy(namespace, cluster.state().bootstrap()))
+                    .map(wait -> wait.lastResort(namespace, cluster.state().bootstrap()))
                     .orElseGet(advice::forOutage);
         } else if (reason == Reason.CLUSTER_RESET) {
             return advice.forReset();
@@ -178,14 +178,31 @@ public record ClusterIssues(
                         "joining nodes are waiting for " + wait.waitingFor(),
                         earliest(waiting),
                         outlook(wait, Collections.min(waiting, Comparator.comparing(NodeHealth::since))),
-                        "check whether the awaited nodes are still running, and restore their connection to the gateway"
-                                + (policy == BootstrapPolicy.ONCE && !isCreatorSilent
-                                        ? "; if the cluster keeps its state only in memory, run 'rollcall namespace configure "
-                                                + namespace + " --bootstrap-policy when-empty'"
-                                        : ""),
-                        wait.remedy(namespace, state.bootstrap()),
+                        remedyFor(wait, isCreatorSilent),
+                        wait.lastResort(namespace, state.bootstrap()),
                         waiting.stream().map(NodeHealth::id).toList(),
                         ""));
+    }
+
+    private String remedyFor(EpochWait wait, boolean isCreatorSilent) {
+        String check = "check whether the awaited nodes are still running, and restore their connection to the gateway";
+        if (policy != BootstrapPolicy.ONCE || isCreatorSilent) {
+            return check;
+        }
+        return wait.kind() == EpochWait.Kind.RETIRED ? allowNewCluster() : check + "; " + allowNewCluster();
+    }
+
+    private String allowNewCluster() {
+        return "if the cluster keeps its state only in memory, run " + EpochWait.policyCommand(namespace);
+    }
+
+    /** Under the policy once, a node without a disk that is restarted after the last member waits indefinitely (B4). */
+    private String warningAboutRestart() {
+        boolean wouldWait = !cluster.state().bootstrap().hasDisks()
+                && EpochWait.in(cluster.state(), policy)
+                        .filter(wait -> wait.kind() == EpochWait.Kind.RETIRED)
+                        .isPresent();
+        return wouldWait ? "; no member is left, so a restarted node will wait for one; " + allowNewCluster() : "";
     }
 
     /** States when the wait ends without an operator. */
