@@ -3,6 +3,7 @@ package io.rollcall.server.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.store.backup.BackupStamp;
+import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,6 +15,8 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -101,6 +104,19 @@ class BackupCommandTest {
         backUp(0, backups.resolve("manual.zip").toString());
 
         assertThat(new BackupStamp(data).read()).isPresent();
+    }
+
+    @Test
+    void aRestoreOnANewHost_leavesTheStampOfItsBackup(@TempDir Path newHost) throws IOException {
+        Path backup = backups.resolve("manual.zip");
+        backUp(0, backup.toString());
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(3));
+
+        try (Backups restorer = Backups.of(newHost, later, new SecureRandom())) {
+            restorer.restore(backup, (records, restore) -> records);
+        }
+
+        assertThat(new BackupStamp(newHost).read()).isPresent().isEqualTo(new BackupStamp(data).read());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.backup;
 
+import io.rollcall.file.OtherUserException;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
@@ -158,7 +159,23 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
             UnreleasedData.requireNone(dataDir);
             store.restore(new StoreContent(backup.store().namespaces(), records), record);
         }
-        return describeRestore(backup, record.registry());
+        return describeRestore(backup, record.registry()) + resumeAlerts(backup.time());
+    }
+
+    /**
+     * A gateway without a time stamp raises no alert about old backups, so nobody would notice that a new host has no
+     * backup job. Returns a warning for the report, or an empty string.
+     */
+    private String resumeAlerts(Instant backupTime) {
+        BackupStamp stamp = new BackupStamp(dataDir);
+        try {
+            if (stamp.read().isEmpty()) {
+                stamp.write(backupTime);
+            }
+            return "";
+        } catch (IOException | OtherUserException e) {
+            return "\nThe gateway will not report the age of its backups until the next one: " + e.getMessage();
+        }
     }
 
     private String describeRestore(BackupContent backup, String registryId) {

@@ -118,7 +118,7 @@ class SqliteBackupTest {
             Files.delete(file);
         }
         restore(dir, NEW);
-        assertThat(files(dir, "")).containsOnly("registry.db", "gateway.lock");
+        assertThat(files(dir, "")).containsOnly("registry.db", "gateway.lock", "last-backup");
         assertThat(start(dir)).isEqualTo(State.of(NEW));
     }
 
