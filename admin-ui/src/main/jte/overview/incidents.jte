@@ -5,7 +5,7 @@
 <section class="card" aria-labelledby="h-incidents" data-testid="incidents">
     <div class="hour-head">
         <h2 id="h-incidents">Incidents, last 24 hours</h2>
-        <p class="small">Times are in ${Formats.ZONE.getId()}.</p>
+        <p class="small">Times are in ${Formats.ZONE.getId()}.@if(model.isIncomplete()) Nothing was recorded before ${Formats.clockTime(model.report().recordedSince(), model.now())}.@endif</p>
         <a class="button copy" id="incidents-json" href="/api/v1/incidents">JSON</a>
     </div>
     @template.part.incidentlist(report = model.report(), now = model.now(), namesCluster = true)

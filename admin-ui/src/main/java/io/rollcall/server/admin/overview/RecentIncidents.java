@@ -12,4 +12,9 @@ public record RecentIncidents(IncidentReport report, Instant now) {
     static RecentIncidents of(IncidentFacade incidents, Instant now) {
         return new RecentIncidents(incidents.ofAll(now.minus(IncidentStrip.LENGTH), MAX_PERIODS), now);
     }
+
+    /** Returns whether recording began during the last day, so that the earlier hours only appear to be quiet. */
+    public boolean isIncomplete() {
+        return report.recordedSince().isAfter(now.minus(IncidentStrip.LENGTH));
+    }
 }

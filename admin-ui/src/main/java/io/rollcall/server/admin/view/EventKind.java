@@ -14,7 +14,7 @@ public enum EventKind {
     CONFIGURATION,
     /** The gateway's startup or shutdown, or an event about the audit log itself. */
     GATEWAY,
-    /** The gateway accepted a client's connection or token. */
+    /** The gateway accepted a client's connection or token, or started or stopped serving a namespace. */
     ACCESS,
     /** The gateway refused a client's connection, token or call. */
     REFUSAL,

@@ -71,6 +71,7 @@ class IncidentsIT {
                                 "(?s)<li data-health=\"down\">.*the server failed on node 1.*&lt;b&gt;disk full.*"
                                         + "<li data-health=\"unknown\">.*no gateway was running");
             }
+            assertThat(console.page("/")).contains("Nothing was recorded before");
             assertThat(console.page("/namespaces/" + name)).containsPattern("<rect class=\"unknown\" x=\"9\\d");
         }
     }

@@ -207,6 +207,8 @@ public final class AuditEvent {
                 switch (kind) {
                     case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
                     case CONNECTION, TOKEN -> isPermitted() ? Category.ACCESS : Category.REFUSAL;
+                    // A restart writes these for every namespace, so they must not be among the default events.
+                    case NAMESPACE_OPENED, NAMESPACE_CLOSED -> Category.ACCESS;
                     case ENROLLMENT, IDENTITY_FORGOTTEN -> isPermitted() ? Category.ENROLLMENT : Category.REFUSAL;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
                     case SUMMARY ->
@@ -219,8 +221,6 @@ public final class AuditEvent {
                     case GATEWAY_STARTED,
                             GATEWAY_STOPPED,
                             RESTORED,
-                            NAMESPACE_OPENED,
-                            NAMESPACE_CLOSED,
                             NAMESPACE_IDLE,
                             NAMESPACE_ERASED,
                             CHAIN_BROKEN,
