@@ -88,7 +88,7 @@ final class ClusterCommand {
             api.send("POST", path("unmute"), Map.of("reason", reason));
             output.print(
                     Json.fields(Json.object().put("namespace", namespace).putNull("mute")),
-                    namespace + " is not muted");
+                    namespace + " is now unmuted");
         }
     }
 }

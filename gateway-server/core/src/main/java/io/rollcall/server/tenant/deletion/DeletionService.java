@@ -161,7 +161,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 "check the disk, stop all gateways, and restore a backup into a new, empty store with"
                         + " 'rollcall-gateway restore FILE'."
                         + " To discard the data instead, stop the namespace's nodes and run"
-                        + " 'rollcall namespace delete " + name + "'"));
+                        + " 'rollcall namespace delete " + name + " --force'"));
         alarms.retain(
                 AlarmType.NAMESPACE_DAMAGED,
                 subject -> damaged.containsKey(subject.namespace().orElseThrow()));
