@@ -168,7 +168,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
 
     /**
      * Describes how these CRLs would undo the revocations of an active CRL, whether or not that one is verified. Only a
-     * newer CRL of the same scope may drop an entry, as a CA does when a certificate expires or its hold ends (I3).
+     * newer, verified CRL of the same scope may drop an entry, as a CA does when a certificate expires or its hold ends
+     * (I3). Anyone can create an unverified CRL with a higher number.
      *
      * @param bundle the trust bundle that these CRLs were loaded with
      */
@@ -177,7 +178,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         List<ParsedCrl> successors = crls.stream()
                 .filter(crl -> active.hasSameScope(crl) && (crl.signer().isPresent() || !isVerifiable))
                 .toList();
-        if (successors.stream().anyMatch(active::isOlderThan)) {
+        List<ParsedCrl> newer = successors.stream().filter(active::isOlderThan).toList();
+        if (newer.stream().anyMatch(crl -> crl.signer().isPresent())) {
             return Optional.empty();
         }
         if (successors.isEmpty() && isVerifiable && !unverified().isEmpty()) {
@@ -186,6 +188,10 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
                     + "' is missing; use a CRL from that CA");
         }
         boolean readmits = readmitsAnyOf(active, bundle);
+        if (readmits && !newer.isEmpty()) {
+            return Optional.of(name(source, active.issuer()) + "drops revoked certificates, but its signature cannot be"
+                    + " verified; add that CA to the trust bundle");
+        }
         boolean isOlder = !successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(active));
         if (isOlder && (isVerifiable || readmits)) {
             return Optional.of(name(source, active.issuer()) + "is older ("

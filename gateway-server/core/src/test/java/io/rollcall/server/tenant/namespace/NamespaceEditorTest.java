@@ -262,7 +262,12 @@ class NamespaceEditorTest {
             middle       | middle:2!        | root         |                   | lacks the CRL
             middle       | middle:2!        | middle       |                   | lacks the CRL
             root middle  | root:2!          | middle       |                   | lacks the CRL
-            root         | middle:2!        | root         | middle:3          |
+            root         | middle:2!        | root         | middle:3          | cannot be verified
+            root middle  | middle:2!        | root         | middle:3          | cannot be verified
+            root rekeyed | middle:2!        | root rekeyed | middle:3          | cannot be verified
+            root         | middle:2!        | root         | middle:3!         |
+            root         | middle:2!        | root middle  | middle:3          |
+            root middle  | middle:2!        | root middle  | middle:3          |
             root         | middle:2!        | root rekeyed | middle:2! rekeyed:1 |
             root         | middle:2!        | flat         |                   |
             root other   | root:2!          | other        |                   |
