@@ -129,7 +129,7 @@ public final class Gateway implements AutoCloseable {
                 listeners);
         deletion = tenants.attach(base, nodes.registry(), cluster);
         audit.startRetention();
-        gateways = ClusterPart.join(base, nodes, access, cluster, records, reports);
+        gateways = ClusterPart.join(base, nodes, access, cluster, tenants.records(), reports);
 
         api = new ApiPart(base, nodes, access, gateways, tenants, serving);
         admin = lifecycle.register(new AdminPart(

@@ -15,7 +15,10 @@ import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts a gateway on the fixtures of its own records. Another gateway then writes records with an unknown field. */
 class UnreadableRecordsTest extends GatewayConsoleTest {
@@ -42,6 +45,24 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
         assertRefusedAfterChange(Kind.API_TOKEN, fixture.newBrowser(), "Authorization", "Bearer fake-api-token");
         assertRefusedAfterChange(Kind.SESSION, fixture.signedIn("erin", "viewer"));
         assertRefusedAfterChange(Kind.ACCOUNT, fixture.signedIn("frank", "viewer"));
+    }
+
+    @ParameterizedTest
+    @Tag("e2e")
+    @EnumSource(names = {"ACCOUNT", "UPTIME"})
+    void d3_anUnreadableRecordOfTheGateway_raisesAnAlarm_untilItIsReadableAgain(Kind kind) throws IOException {
+        Subject alarm = Subject.of(AlarmType.RECORD_DAMAGED);
+        Map<String, String> intact = Map.copyOf(fixture.records(kind));
+
+        intact.forEach((key, json) -> store.put(kind, key, new Sample(kind, key, json).withUnknownField()));
+        store.notifyListeners();
+        Waiting.await().until(() -> fixture.gateway.alarms.isActive(alarm));
+        assertThat(fixture.gateway.alarms.all())
+                .anyMatch(active -> active.problem().contains(kind.name()));
+
+        intact.forEach((key, json) -> store.put(kind, key, json));
+        store.notifyListeners();
+        Waiting.await().until(() -> !fixture.gateway.alarms.isActive(alarm));
     }
 
     private void assertRefusedAfterChange(Kind kind, Browser browser, String... headers) {

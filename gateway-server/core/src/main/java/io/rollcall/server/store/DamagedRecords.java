@@ -1,5 +1,7 @@
 package io.rollcall.server.store;
 
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.text.Printable;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Wraps the store of records so that the gateway runs even if a record of one namespace is damaged. That namespace is
  * not served, because the record may have been a revocation (D3). A damaged record of past incidents restricts
- * nothing, and is deleted (H5). Damage to any other record still stops the start. Thread-safe.
+ * nothing, and is deleted (H5). Damage to any other record stops the start, and raises an alarm at a gateway that is
+ * already running. Thread-safe.
  */
 public final class DamagedRecords implements RecordStore {
     private static final Logger log = LoggerFactory.getLogger(DamagedRecords.class);
@@ -26,7 +30,10 @@ public final class DamagedRecords implements RecordStore {
     private final RecordStore store;
     private final Map<NamespaceName, Map<String, Change>> removals = new ConcurrentHashMap<>();
     private final Map<NamespaceName, String> problems = new ConcurrentHashMap<>();
+    private final Map<RecordId, String> gatewayWide = new ConcurrentHashMap<>();
     private volatile BiConsumer<NamespaceName, String> onQuarantine = (namespace, problem) -> {};
+
+    private record RecordId(Kind kind, String key) {}
 
     public DamagedRecords(RecordStore store) {
         this.store = store;
@@ -47,7 +54,32 @@ public final class DamagedRecords implements RecordStore {
             report(name, problem);
             onQuarantine.accept(name, problem);
         });
+        if (namespace.isEmpty()) {
+            gatewayWide.put(new RecordId(kind, key), json);
+        }
         return namespace.isPresent();
+    }
+
+    /** Keeps an alarm active while a record that belongs to no namespace is known to be unreadable. */
+    public void checkAlarm(Alarms alarms) {
+        // The keys are omitted, because those of sessions and API tokens are derived from secrets.
+        String kinds = gatewayWide.keySet().stream()
+                .map(id -> id.kind().name())
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
+        alarms.raiseIf(
+                !kinds.isEmpty(),
+                AlarmType.RECORD_DAMAGED,
+                "stored records of the whole gateway cannot be read (" + kinds + "); the log names them",
+                "access that depends on them is refused, backups fail, and a gateway that stops cannot start again",
+                "if a newer release has written them, upgrade this gateway; otherwise, stop all gateways, and restore"
+                        + " a backup into a new, empty store with 'rollcall-gateway restore FILE'");
+    }
+
+    /** A value that is also unreadable is reported again when its cache parses it. */
+    private void forgetIfReplaced(Kind kind, String key, @Nullable String latest) {
+        gatewayWide.computeIfPresent(new RecordId(kind, key), (id, damaged) -> damaged.equals(latest) ? damaged : null);
     }
 
     /** If the deletion fails, the record's next writer finds the record again, which repeats this call. */
@@ -107,7 +139,10 @@ public final class DamagedRecords implements RecordStore {
 
     @Override
     public Map<String, String> all(Kind kind, Listener listener) throws IOException {
-        return store.all(kind, listener);
+        return store.all(kind, (key, json) -> {
+            forgetIfReplaced(kind, key, json);
+            listener.changed(key, json);
+        });
     }
 
     @Override

@@ -57,6 +57,7 @@ public record TenantPart(
 
         SharedExecutors threads = base.threads();
         threads.repeat(() -> budget.checkAlarms(base.alarms()), Duration.ofSeconds(1));
+        threads.repeat(() -> records.checkAlarm(base.alarms()), Duration.ofSeconds(1));
         TrustPolicyLoader loader = new TrustPolicyLoader(
                 policies, budget, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
         Enrollment enrollment = new Enrollment(base, records, freshness, loader, quotas, audit, reports);

@@ -114,6 +114,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         NAMESPACE_DAMAGED,
         /**
+         * A record of the whole gateway, such as an account, cannot be read. Backups fail, and no gateway can start.
+         * Keep the gateways running until you can run the release that wrote the record, or restore a backup.
+         */
+        RECORD_DAMAGED,
+        /**
          * A client reported an unknown revision or epoch. If the store was restored, repeat the lost changes, above all
          * revocations, and check for a second cluster.
          */
