@@ -18,7 +18,7 @@
         @else
         <input type="hidden" name="version" value="${model.version()}">
         @endif
-        @template.part.field(name = "lifetime", label = "Credential lifetime", value = fields.lifetime(), hint = "From 30s to 7d. Nodes renew their credentials after half of this time.", isRequired = true)
+        @template.part.field(name = "lifetime", label = "Credential lifetime", value = fields.lifetime(), hint = "From 30s to 7d. Leave it empty for 24h, or 1h for pods. Nodes renew their credentials after half of this time.")
         @if(model.isNew())
         @template.part.policy(selected = fields.bootstrapPolicy())
         @endif

@@ -29,7 +29,7 @@
     <section class="card" aria-labelledby="h-settings" data-testid="settings">
         <h2 id="h-settings">Credentials</h2>
         <dl class="facts">
-            <dt>Credential lifetime</dt><dd>${Formats.duration(settings.credentialLifetime())}</dd>
+            <dt>Credential lifetime</dt><dd>${Formats.duration(settings.credentialLifetime())}@if(rule != null && settings.explicitLifetime() == null), or ${Formats.duration(settings.podLifetime())} for pods@endif</dd>
             <dt>Discovery</dt><dd>Requires ${settings.certificateOnlyDiscovery() ? "only a certificate" : "a certificate and a token"}</dd>
             <dt>Kubernetes rule</dt>
             <dd>@if(rule == null)<span class="muted">none</span>@else Nodes ${rule.nodeIds().toString()} for StatefulSet <code>${rule.namespace()}/${rule.statefulSet()}</code> with service account <code>${rule.serviceAccount()}</code>@if(!rule.issuer().isEmpty()) of <code>${rule.issuer()}</code>@endif@endif</dd>

@@ -41,16 +41,11 @@ final class ManagedNamespaceFormat {
     }
 
     private static void addEnrollment(List<List<String>> rows, JsonNode namespace) {
-        Duration lifetime =
-                Duration.ofSeconds(namespace.path("credential_lifetime").asLong());
-
         rows.add(List.of("created", time(namespace, "created_at") + " by " + text(namespace, "created_by")));
         if (namespace.hasNonNull("delete_when_idle")) {
-            Duration idleTime =
-                    Duration.ofSeconds(namespace.path("delete_when_idle").asLong());
-            rows.add(List.of("delete when idle", Durations.format(idleTime)));
+            rows.add(List.of("delete when idle", duration(namespace, "delete_when_idle")));
         }
-        rows.add(List.of("credential lifetime", Durations.format(lifetime)));
+        rows.add(List.of("credential lifetime", duration(namespace, "credential_lifetime")));
         rows.add(List.of("discovery credentials", text(namespace, "discovery_credentials")));
 
         rows.add(List.of(
@@ -59,8 +54,13 @@ final class ManagedNamespaceFormat {
         namespace.path("cas").forEach(ca -> rows.add(List.of("CA " + text(ca, "generation"), schedule(ca))));
         if (namespace.hasNonNull("kubernetes")) {
             rows.add(List.of("kubernetes", rule(namespace.path("kubernetes"))));
+            rows.add(List.of("lifetime for pods", duration(namespace, "pod_credential_lifetime")));
             rows.add(List.of("join token for pods", text(namespace, "kubernetes_join_token")));
         }
+    }
+
+    private static String duration(JsonNode namespace, String field) {
+        return Durations.format(Duration.ofSeconds(namespace.path(field).asLong()));
     }
 
     private static String schedule(JsonNode ca) {

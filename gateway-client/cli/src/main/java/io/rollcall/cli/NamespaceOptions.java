@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** The settings of a namespace, as options of {@code namespace create} and {@code namespace configure}. */
@@ -26,10 +27,20 @@ final class NamespaceOptions {
     @Option(
             names = "--credential-lifetime",
             paramLabel = "DURATION",
-            converter = SecondsConverter.class,
-            description =
-                    "Lifetime of certificates and tokens, 30s to 7d. Initially 24h. Pods and ephemeral nodes get at most 1h.")
-    private @Nullable Long lifetime;
+            converter = LifetimeConverter.class,
+            description = "Lifetime of certificates and tokens, 30s to 7d. Ephemeral nodes get at most 1h. The initial"
+                    + " value, 'default', selects 1h for pods and 24h for other nodes.")
+    private @Nullable Lifetime lifetime;
+
+    /** @param seconds null for the defaults */
+    record Lifetime(@Nullable Long seconds) {}
+
+    static final class LifetimeConverter implements ITypeConverter<Lifetime> {
+        @Override
+        public Lifetime convert(String text) {
+            return new Lifetime(text.equals("default") ? null : new SecondsConverter().convert(text));
+        }
+    }
 
     @Option(
             names = "--discovery-credentials",
@@ -73,10 +84,12 @@ final class NamespaceOptions {
     /** Returns the API's fields for the options that were given. */
     Map<String, @Nullable Object> fields() {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("credential_lifetime", lifetime);
         fields.put("discovery_credentials", discovery);
         fields.put("bootstrap_policy", bootstrapPolicy);
         fields.values().removeIf(Objects::isNull);
+        if (lifetime != null) {
+            fields.put("credential_lifetime", lifetime.seconds());
+        }
         settings.forEach((name, value) -> fields.putIfAbsent(field(name), value));
         if (kubernetes != null) {
             fields.put("kubernetes", kubernetes.equals("none") ? null : rule(kubernetes));

@@ -37,7 +37,7 @@ public final class Consequences {
 
     public static final String OF_CHANGING_A_KUBERNETES_RULE =
             "Removing or changing a Kubernetes rule does not stop the pods that have enrolled. Pods that no longer match cannot"
-                    + " renew, but their credentials work for up to an hour. To end their access now, revoke their nodes.";
+                    + " renew, but their credentials work until they expire. To end their access now, revoke their nodes.";
 
     /** A node that holds a lease. The label is a text such as {@code node/3 (gpu-17)}. */
     public record RunningNode(String label, boolean isLeader, boolean isSupervised) {}

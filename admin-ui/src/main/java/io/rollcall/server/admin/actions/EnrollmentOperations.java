@@ -135,7 +135,8 @@ public final class EnrollmentOperations {
 
     private static String describe(IssuanceRules settings) {
         KubernetesRule rule = settings.kubernetes();
-        return "credential lifetime " + Durations.format(settings.credentialLifetime())
+        return "credential lifetime "
+                + (settings.explicitLifetime() == null ? "default" : Durations.format(settings.explicitLifetime()))
                 + (settings.certificateOnlyDiscovery() ? ", discovery without a token" : "")
                 + (rule == null ? "" : ", " + describe(rule));
     }

@@ -80,7 +80,7 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
         return Viewer.isGlobalAdministrator(ctx) || submitted.kubernetes() != null
                 ? submitted
                 : new IssuanceRules(
-                        submitted.credentialLifetime(),
+                        submitted.explicitLifetime(),
                         submitted.certificateOnlyDiscovery(),
                         namespace.settings().kubernetes());
     }

@@ -14,7 +14,7 @@ public record SettingsFields(
         String lifetime, boolean certificateOnlyDiscovery, String bootstrapPolicy, KubernetesRuleFields rule) {
 
     static SettingsFields of(IssuanceRules settings, String bootstrapPolicy) {
-        String lifetime = Durations.format(settings.credentialLifetime());
+        String lifetime = settings.explicitLifetime() == null ? "" : Durations.format(settings.explicitLifetime());
         KubernetesRule rule = settings.kubernetes();
         KubernetesRuleFields fields = rule == null ? KubernetesRuleFields.EMPTY : KubernetesRuleFields.of(rule);
         return new SettingsFields(lifetime, settings.certificateOnlyDiscovery(), bootstrapPolicy, fields);
@@ -42,7 +42,7 @@ public record SettingsFields(
     /** @throws IllegalArgumentException if a field is invalid; the message names it */
     IssuanceRules parse() {
         return new IssuanceRules(
-                Parameters.duration("credential lifetime", lifetime),
+                lifetime.isEmpty() ? null : Parameters.duration("credential lifetime", lifetime),
                 certificateOnlyDiscovery,
                 hasKubernetesRule() ? rule.parse() : null);
     }

@@ -132,7 +132,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
 
     /** Returns {@code base} with the settings that the body contains. */
     private static IssuanceRules settings(JsonBody body, IssuanceRules base) {
-        Duration lifetime = body.seconds(LIFETIME).orElse(base.credentialLifetime());
+        Duration lifetime = body.seconds(LIFETIME).orElse(body.isNull(LIFETIME) ? null : base.explicitLifetime());
         boolean certificateOnly =
                 body.parsed(DISCOVERY, ManagedNamespaceApi::isCertificateOnly).orElse(base.certificateOnlyDiscovery());
         KubernetesRule rule = body.object(

@@ -117,6 +117,7 @@ final class NamespaceJson {
                 .put("created_at", namespace.createdAt())
                 .put("delete_when_idle", namespace.idleTime().map(Duration::toSeconds))
                 .put("credential_lifetime", settings.credentialLifetime().toSeconds())
+                .put("pod_credential_lifetime", settings.podLifetime().toSeconds())
                 .put("discovery_credentials", settings.certificateOnlyDiscovery() ? CERTIFICATE : BOTH)
                 .put("settings", settings(namespace.name(), enrollment))
                 .put("kubernetes", rule == null ? null : KubernetesRuleFields.of(rule))

@@ -880,10 +880,12 @@ components:
             Makes the gateway delete the namespace after this many seconds without a lease, enrollment or renewal.
             It cannot be added, changed or removed later.
         credential_lifetime:
-          type: integer
+          type: [integer, "null"]
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
+          description: >-
+            The lifetime of certificates and tokens. Ephemeral nodes get at most 3600. The initial value, null, selects
+            3600 for pods and 86400 for other nodes.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -904,10 +906,12 @@ components:
         delete_when_idle: {type: integer, readOnly: true, description: "Always refused, because only a creation can set it."}
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
         credential_lifetime:
-          type: integer
+          type: [integer, "null"]
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
+          description: >-
+            The lifetime of certificates and tokens. Ephemeral nodes get at most 3600. The initial value, null, selects
+            3600 for pods and 86400 for other nodes.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -1337,7 +1341,7 @@ components:
     ManagedNamespace:
       type: object
       required: [name, team, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
-        kubernetes_join_token, cas, identities, outdated_identities, delete_when_idle]
+        kubernetes_join_token, pod_credential_lifetime, cas, identities, outdated_identities, delete_when_idle]
       properties:
         changed: {type: boolean, description: Only in the response to a creation. False if the namespace existed.}
         team: {type: [string, "null"], description: The team that owns the namespace.}
@@ -1346,6 +1350,7 @@ components:
         created_at: {type: string, format: date-time}
         delete_when_idle: {type: [integer, "null"], description: The idle time of a throwaway namespace.}
         credential_lifetime: {type: integer}
+        pod_credential_lifetime: {type: integer}
         discovery_credentials: {type: string, enum: [both, certificate]}
         settings: {$ref: "#/components/schemas/SettingValues"}
         kubernetes: {oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]}

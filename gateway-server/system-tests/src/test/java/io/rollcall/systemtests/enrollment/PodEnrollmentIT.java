@@ -5,6 +5,9 @@ import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static org.assertj.core.api.Assertions.withinPercentage;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.issuer.CertificateAuthority;
@@ -86,7 +89,7 @@ class PodEnrollmentIT {
     private static IssuanceRules rule(String jwks, String ca) {
         String issuer = ServiceAccountTokens.ISSUER;
         return new IssuanceRules(
-                Duration.ofHours(24),
+                null,
                 false,
                 new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
     }
@@ -152,10 +155,13 @@ class PodEnrollmentIT {
         assertThat(send(newKey(), token("web-4294967296", "d", 0)).error()).isEqualTo("no_free_node_id");
     }
 
-    @Test
-    void aPodsCredentials_lastOneHour_althoughTheNamespaceAllowsADay() throws Exception {
+    @ParameterizedTest
+    @CsvSource({", PT1H", "PT10M, PT10M", "PT24H, PT24H", "PT72H, PT72H"})
+    void aPodsCredentials_lastOneHour_unlessALifetimeIsSet(Duration explicit, Duration expected) throws Exception {
+        configure(new IssuanceRules(explicit, false, rule(keyServer.url(), CA_PEM).kubernetes()));
+
         assertThat(Long.parseLong(send(newKey(), token("web-0", "a", 0)).field("renew_after")))
-                .isBetween(1_620L, 1_980L);
+                .isCloseTo(expected.toSeconds() / 2, withinPercentage(10));
     }
 
     @Test

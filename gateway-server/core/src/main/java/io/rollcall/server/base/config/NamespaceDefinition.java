@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** One section of {@code namespaces:}, with the files that it names. */
 public sealed interface NamespaceDefinition {
@@ -33,13 +34,15 @@ public sealed interface NamespaceDefinition {
     record Managed(
             NamespaceName name,
             NamespaceSettings settings,
-            Optional<Duration> credentialLifetime,
+            Optional<Lifetime> credentialLifetime,
             Optional<Boolean> certificateOnlyDiscovery,
             Optional<Map<String, String>> kubernetes)
             implements NamespaceDefinition {
         public static final String LIFETIME = "credential-lifetime";
         public static final String KUBERNETES = "kubernetes";
-        public static final Duration DEFAULT_LIFETIME = Duration.ofHours(24);
+
+        /** @param value null if the section restores the defaults */
+        public record Lifetime(@Nullable Duration value) {}
 
         /** Returns the part that corresponds to external trust, which determines who is admitted. */
         public Managed trustOnly() {

@@ -19,7 +19,6 @@ import io.rollcall.text.Durations;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,10 +99,10 @@ final class NamespaceReader {
         });
     }
 
-    private Optional<Duration> credentialLifetime() {
+    private Optional<Managed.Lifetime> credentialLifetime() {
         return keys.parsed(
                 Managed.LIFETIME,
-                text -> text.equals(NamespaceSettings.DEFAULT) ? Managed.DEFAULT_LIFETIME : Durations.parse(text));
+                text -> new Managed.Lifetime(text.equals(NamespaceSettings.DEFAULT) ? null : Durations.parse(text)));
     }
 
     private Optional<Boolean> certificateOnlyDiscovery() {

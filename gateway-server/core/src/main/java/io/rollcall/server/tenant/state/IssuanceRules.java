@@ -7,31 +7,37 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rules by which the gateway issues the credentials of a {@link ManagedNamespace}.
  *
- * @param credentialLifetime the lifetime of the certificates and tokens that the gateway issues, in whole seconds from
- *     30 s to 7 days
+ * @param explicitLifetime the lifetime that an administrator has set for certificates and tokens, in whole seconds from
+ *     30 s to 7 days, or null for the defaults
  * @param certificateOnlyDiscovery whether xDS accepts a client certificate without a token
  * @param kubernetes the rule by which pods enroll, or null if they cannot
  */
 public record IssuanceRules(
-        Duration credentialLifetime,
+        @Nullable Duration explicitLifetime,
         boolean certificateOnlyDiscovery,
         @Nullable KubernetesRule kubernetes) {
 
     public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
-    private static final Duration MAX_SHORT_LIFETIME = Duration.ofHours(1);
-    public static final IssuanceRules DEFAULT = new IssuanceRules(Managed.DEFAULT_LIFETIME, false, null);
+    private static final Duration DEFAULT_LIFETIME = Duration.ofHours(24);
+
+    /** The IDs of pods and ephemeral nodes pass to other machines, whose predecessors should soon lose their access. */
+    static final Duration SHORT_LIFETIME = Duration.ofHours(1);
+
+    public static final IssuanceRules DEFAULT = new IssuanceRules(null, false, null);
 
     /** @throws IllegalArgumentException if the lifetime is out of range */
     public IssuanceRules {
-        if (credentialLifetime.compareTo(MIN_CREDENTIAL_LIFETIME) < 0
-                || credentialLifetime.compareTo(MAX_CREDENTIAL_LIFETIME) > 0
-                || credentialLifetime.toNanosPart() != 0) {
+        if (explicitLifetime != null
+                && (explicitLifetime.compareTo(MIN_CREDENTIAL_LIFETIME) < 0
+                        || explicitLifetime.compareTo(MAX_CREDENTIAL_LIFETIME) > 0
+                        || explicitLifetime.toNanosPart() != 0)) {
             throw new IllegalArgumentException("invalid credential lifetime (expected: 30s to 7d, in whole seconds)");
         }
     }
@@ -43,7 +49,9 @@ public record IssuanceRules(
      */
     public IssuanceRules with(Managed definition) {
         return new IssuanceRules(
-                definition.credentialLifetime().orElse(credentialLifetime),
+                definition.credentialLifetime().isPresent()
+                        ? definition.credentialLifetime().get().value()
+                        : explicitLifetime,
                 definition.certificateOnlyDiscovery().orElse(certificateOnlyDiscovery),
                 definition.kubernetes().isPresent()
                         ? KubernetesRule.of(definition.kubernetes().get())
@@ -53,7 +61,7 @@ public record IssuanceRules(
     /** Returns the values by their keys in a namespace's section. */
     Map<String, Object> section() {
         Map<String, Object> section = new HashMap<>();
-        section.put(Managed.LIFETIME, credentialLifetime);
+        section.put(Managed.LIFETIME, new Managed.Lifetime(explicitLifetime));
         section.put(ExternalTrust.DISCOVERY, certificateOnlyDiscovery);
         if (kubernetes != null) {
             section.put(Managed.KUBERNETES, kubernetes);
@@ -66,13 +74,20 @@ public record IssuanceRules(
         return NamespaceRecord.changedKeys(previous.section(), section());
     }
 
-    public Duration lifetimeOf(EnrolledIdentity identity) {
-        return Comparators.min(credentialLifetime, maxLifetimeOf(identity));
+    /** Returns the lifetime for an identity that is neither a pod nor ephemeral. No other lifetime is longer. */
+    public Duration credentialLifetime() {
+        return Objects.requireNonNullElse(explicitLifetime, DEFAULT_LIFETIME);
     }
 
-    /** Pods and ephemeral nodes get at most an hour, because their ids pass to other machines. */
-    static Duration maxLifetimeOf(EnrolledIdentity identity) {
-        return identity.pod() != null || identity.ephemeral() ? MAX_SHORT_LIFETIME : MAX_CREDENTIAL_LIFETIME;
+    public Duration podLifetime() {
+        return Objects.requireNonNullElse(explicitLifetime, SHORT_LIFETIME);
+    }
+
+    public Duration lifetimeOf(EnrolledIdentity identity) {
+        if (identity.ephemeral()) {
+            return Comparators.min(credentialLifetime(), SHORT_LIFETIME);
+        }
+        return identity.pod() == null ? credentialLifetime() : podLifetime();
     }
 
     /** Returns the node ids that are reserved for pods, or null if there are none. */

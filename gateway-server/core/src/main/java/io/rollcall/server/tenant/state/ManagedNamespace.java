@@ -82,8 +82,15 @@ public record ManagedNamespace(
         return Comparators.max(now.plus(settings.credentialLifetime()), longerCredentialsUntil);
     }
 
+    /** Like {@link #lastExpiry(Instant)}, for the credentials of one identity. */
+    Instant lastExpiry(EnrolledIdentity identity, Instant now) {
+        Instant expiry = Comparators.max(now.plus(settings.lifetimeOf(identity)), longerCredentialsUntil);
+        return identity.ephemeral() ? Comparators.min(expiry, now.plus(IssuanceRules.SHORT_LIFETIME)) : expiry;
+    }
+
     public ManagedNamespace withSettings(IssuanceRules changed, Instant now) {
-        boolean isShorter = changed.credentialLifetime().compareTo(settings.credentialLifetime()) < 0;
+        boolean isShorter = changed.credentialLifetime().compareTo(settings.credentialLifetime()) < 0
+                || changed.podLifetime().compareTo(settings.podLifetime()) < 0;
         Instant until = isShorter ? lastExpiry(now) : longerCredentialsUntil;
         return new ManagedNamespace(name, id, createdBy, createdAt, changed, authorities, until, throwaway);
     }

@@ -59,8 +59,7 @@ public final class RenewalLog {
 
     /** Returns the latest expiry of the identity's certificates from before {@code renewedBy} or the last restore. */
     public Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity identity, Instant renewedBy) {
-        Instant issuedBy = Comparators.max(renewedBy, restoredAt);
-        return Comparators.min(namespace.lastExpiry(issuedBy), issuedBy.plus(IssuanceRules.maxLifetimeOf(identity)));
+        return namespace.lastExpiry(identity, Comparators.max(renewedBy, restoredAt));
     }
 
     /** Writes the renewals that are due. A write that fails is repeated by the next call. */

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what is written to the store over time, and what is deleted again. */
 class EnrollmentStateTest {
@@ -204,6 +206,53 @@ class EnrollmentStateTest {
         clock.advance(Duration.ofHours(24).plusMinutes(1));
         state.prune();
         assertThat(state.namespaces().find("alpha").orElseThrow().authorities()).containsExactly(rotated.newest());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pod       |       |       | PT1H
+            pod       |       | PT72H | PT72H
+            pod       | PT72H |       | PT72H
+            pod       | PT24H |       | PT24H
+            pod       | PT10M |       | PT1H
+            ephemeral | PT72H | PT72H | PT1H
+            ephemeral | PT72H | PT10M | PT1H
+            machine   |       |       | PT24H
+            machine   | PT72H |       | PT72H
+            """)
+    void theLastExpiry_coversTheLifetimesBeforeAndAfterAChange(
+            String kind, Duration before, Duration after, Duration expected) throws Exception {
+        Instant now = clock.instant();
+        ManagedNamespace alpha = create("alpha");
+        var pod = kind.equals("pod") ? new EnrolledIdentity.Pod("web-0", "uid", now) : null;
+        boolean isEphemeral = kind.equals("ephemeral");
+        EnrolledIdentity identity = new EnrolledIdentity(
+                alpha.ref(),
+                IdentityName.node(1),
+                "key",
+                null,
+                null,
+                pod,
+                null,
+                isEphemeral,
+                null,
+                now,
+                now,
+                1,
+                "",
+                null);
+        ManagedNamespace changed = new ManagedNamespace(
+                        "alpha",
+                        "id",
+                        "admin",
+                        now,
+                        new IssuanceRules(before, false, null),
+                        alpha.authorities(),
+                        now,
+                        null)
+                .withSettings(new IssuanceRules(after, false, null), now);
+
+        assertThat(changed.lastExpiry(identity, now)).isEqualTo(now.plus(expected));
     }
 
     @Test
