@@ -2,7 +2,6 @@
 @import io.rollcall.server.admin.page.EnrollmentLinks
 @import io.rollcall.server.admin.page.Formats
 @import io.rollcall.server.tenant.state.JoinTokenRecord.State
-@import io.rollcall.server.tenant.state.KubernetesRule
 @param JoinTokensPage.Model model
 <div class="page">
 <section class="card" aria-label="Join tokens" data-testid="tokens">
@@ -41,7 +40,7 @@
 @if(model.podToken().isPresent())
 <section class="card" id="pod-command" aria-labelledby="h-pods">
     <h2 id="h-pods">Command for pods</h2>
-    <p class="small">This join token is not secret. <code>FILE</code> is a projected service account token with the audience <code>${KubernetesRule.audience(model.name())}</code>.</p>
+    <p class="small">This join token is not secret. <code>FILE</code> is a projected service account token with the audience <code>${model.podAudience()}</code>.</p>
     @template.part.command(text = "rollcall enroll " + model.podToken().get().format() + " --credentials DIR --kubernetes-token-file FILE --keep")
 </section>
 @endif

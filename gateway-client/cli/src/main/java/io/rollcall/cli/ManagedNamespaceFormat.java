@@ -55,6 +55,7 @@ final class ManagedNamespaceFormat {
         if (namespace.hasNonNull("kubernetes")) {
             rows.add(List.of("kubernetes", rule(namespace.path("kubernetes"))));
             rows.add(List.of("lifetime for pods", duration(namespace, "pod_credential_lifetime")));
+            rows.add(List.of("audience for pods", text(namespace, "kubernetes_audience")));
             rows.add(List.of("join token for pods", text(namespace, "kubernetes_join_token")));
         }
     }

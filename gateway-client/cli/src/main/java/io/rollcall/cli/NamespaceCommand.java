@@ -90,7 +90,7 @@ final class NamespaceCommand {
             output.print(Json.fields(created), result);
             output.note(
                     created.hasNonNull("kubernetes_join_token")
-                            ? "Pods enroll with this join token, which contains no secret: "
+                            ? "The audience for pods is " + text(created, "kubernetes_audience") + ". Pods enroll with this join token, which contains no secret: "
                                     + text(created, "kubernetes_join_token")
                             : "To enroll a node, create a join token: rollcall join-token create " + namespace
                                     + adminOption());

@@ -124,6 +124,7 @@ final class NamespaceJson {
                 .put(
                         "kubernetes_join_token",
                         enrollment.kubernetesJoinToken(namespace.name()).map(JoinToken::format))
+                .put("kubernetes_audience", enrollment.kubernetesAudience(namespace.name()))
                 .put("cas", cas)
                 .put("identities", enrolled)
                 .put("outdated_identities", outdated);

@@ -38,6 +38,7 @@ public record JoinTokensPage(Pages pages, Clock clock) {
             List<JoinTokenRecord> tokens,
             int found,
             Optional<JoinToken> podToken,
+            String podAudience,
             boolean mayAdminister,
             Instant now) {}
 
@@ -62,6 +63,7 @@ public record JoinTokensPage(Pages pages, Clock clock) {
                 found.stream().limit(MAX_ROWS).toList(),
                 found.size(),
                 enrollment.kubernetesJoinToken(name),
+                enrollment.kubernetesAudience(name),
                 viewer.access().allows(Role.ADMINISTRATOR, name),
                 now);
         ApiEquivalent api =

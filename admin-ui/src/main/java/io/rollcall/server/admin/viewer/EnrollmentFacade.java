@@ -392,6 +392,11 @@ public final class EnrollmentFacade {
                 .map(issuing -> issuing.endpoint().joinToken(namespace, Optional.empty()));
     }
 
+    /** Returns the audience that the tokens of a namespace's pods need, whether or not it has a Kubernetes rule yet. */
+    public String kubernetesAudience(String namespace) {
+        return KubernetesRule.audience(enrollment.trustDomain(), namespace);
+    }
+
     /** Returns a namespace's join tokens, newest first. A token stays listed for a week after it expires. */
     public List<JoinTokenRecord> joinTokens(String namespace) {
         return namespace(namespace)

@@ -1341,7 +1341,8 @@ components:
     ManagedNamespace:
       type: object
       required: [name, team, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
-        kubernetes_join_token, pod_credential_lifetime, cas, identities, outdated_identities, delete_when_idle]
+        kubernetes_join_token, kubernetes_audience, pod_credential_lifetime, cas, identities, outdated_identities,
+        delete_when_idle]
       properties:
         changed: {type: boolean, description: Only in the response to a creation. False if the namespace existed.}
         team: {type: [string, "null"], description: The team that owns the namespace.}
@@ -1357,6 +1358,7 @@ components:
         kubernetes_join_token:
           type: [string, "null"]
           description: The join token for pods, which contains no secret.
+        kubernetes_audience: {type: string, description: The audience that a pod's service account token needs.}
         cas: {type: array, items: {$ref: "#/components/schemas/Ca"}, description: "The trusted CAs, oldest first."}
         identities: {type: integer, description: The number of identities in the state enrolled.}
         outdated_identities:

@@ -106,7 +106,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/namespaces/alpha/configure", "version", "outdated"), 409);
         assertThat(enrollment.snapshot()).isEqualTo(before);
 
-        assertThat(submit(admin, "/create-namespace", "name", "beta", "lifetime", "24h")
+        assertThat(submit(admin, "/create-namespace", "name", "beta", "lifetime", "")
                         .headers()
                         .firstValue("Location"))
                 .hasValue("/connect?namespace=beta");
@@ -148,7 +148,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "value=\"0-7\"",
                 "/keys\"");
         assertResponse(admin.get("/create-namespace"), 200, "Do not choose it for a cluster with disks");
-        assertResponse(admin.get(TOKENS), 200, "--kubernetes-token-file FILE", "rollcall/alpha");
+        assertResponse(admin.get(TOKENS), 200, "--kubernetes-token-file FILE", "rollcall/rollcall.dev/alpha");
         assertThat(admin.get("/namespaces").body()).contains("alpha</a> <span class=\"tag\">managed", "files</a></th>");
         assertResponse(admin.get(PAGE), 200, TOKENS, SETTINGS, PAGE + "/events");
         assertThat(admin.get("/namespaces/files").body())

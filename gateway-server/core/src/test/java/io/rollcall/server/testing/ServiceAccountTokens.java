@@ -35,7 +35,7 @@ public final class ServiceAccountTokens {
                 "iss",
                 ISSUER,
                 "aud",
-                List.of("rollcall/" + rollcallNamespace),
+                List.of("rollcall/rollcall.dev/" + rollcallNamespace),
                 "sub",
                 "system:serviceaccount:shop:frontend",
                 "iat",

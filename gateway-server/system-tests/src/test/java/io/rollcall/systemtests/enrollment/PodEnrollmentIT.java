@@ -168,7 +168,9 @@ class PodEnrollmentIT {
     void anotherWorkloadsToken_getsAPreciseReason_andStaysOutOfTheTenantsLog() throws Exception {
         EnrollmentClient key = newKey();
         assertRefused(key, tokenWith("iss", "https://other.example.org"), "the issuer 'https://other.example.org'");
-        assertRefused(key, tokenWith("aud", "rollcall/other"), "lacks the audience rollcall/" + namespace);
+        for (String audience : List.of("rollcall.dev/other", "staging.example.org/" + namespace, namespace)) {
+            assertRefused(key, tokenWith("aud", "rollcall/" + audience), "audience rollcall/rollcall.dev/" + namespace);
+        }
         assertRefused(key, tokenWith("exp", now.getEpochSecond() + 3_601), "lifetime is too long");
         assertRefused(key, token("web-0", "a", 7_200), "expired at");
         assertRefused(key, tokenWith("kubernetes.io", Map.of("namespace", "shop")), "not bound to a pod");

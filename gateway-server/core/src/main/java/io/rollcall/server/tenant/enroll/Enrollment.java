@@ -116,8 +116,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             onNamespaceChange.run();
         };
         Namespaces records = new Namespaces(store, onRecord, quotas.budget(), clock);
-        ManagedNamespaces namespaces =
-                new ManagedNamespaces(records, authorities, () -> config.get(Setting.TRUST_DOMAIN), random, clock);
+        ManagedNamespaces namespaces = new ManagedNamespaces(records, authorities, this::trustDomain, random, clock);
         JoinTokens tokens = new JoinTokens(store, quotas.budget(), changed, random, clock);
         Identities identities = new Identities(
                 store,
@@ -149,7 +148,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                     state,
                     new TokenEnrollment(
                             tokens, identities, collector, limits, enrollmentAudit, clock, Striped.lock(LOCK_STRIPES)),
-                    new PodEnrollment(kubernetesKeys, identities, collector, limits, enrollmentAudit, clock),
+                    new PodEnrollment(
+                            kubernetesKeys, this::trustDomain, identities, collector, limits, enrollmentAudit, clock),
                     new CredentialIssuer(keys, state.renewals(), rollout, identity, random, clock),
                     limits,
                     enrollmentAudit,
@@ -235,6 +235,10 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Returns empty if the gateway has no master key. */
     public Optional<Rollout> rollout() {
         return issuing.map(Issuing::rollout);
+    }
+
+    public String trustDomain() {
+        return config.get(Setting.TRUST_DOMAIN);
     }
 
     /** Returns the {@link GatewayConfig#publicAddress} of the most recently loaded configuration. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
+import java.util.function.Supplier;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
@@ -22,6 +23,7 @@ import java.util.Optional;
 /** Enrolls and renews the pods of a namespace's {@link KubernetesRule}. Thread-safe. */
 record PodEnrollment(
         KubernetesKeys keys,
+        Supplier<String> trustDomain,
         Identities identities,
         IdentityCollector collector,
         EnrollmentLimits limits,
@@ -50,7 +52,7 @@ record PodEnrollment(
         }
         SignedToken signed = keys.verify(namespace.name(), rule, token).orElseThrow(this::unverified);
         try {
-            return PodToken.check(signed, namespace.name(), rule, clock.instant());
+            return PodToken.check(signed, trustDomain.get(), namespace.name(), rule, clock.instant());
         } catch (RefusedException e) {
             throw Reason.KUBERNETES_TOKEN_REFUSED.because("invalid service account " + e.getMessage());
         }

@@ -37,19 +37,20 @@ public record PodToken(Pod pod, long ordinal) {
      * @throws RefusedException if a claim does not match. Any workload in the cluster can obtain the message, so it
      *     does not quote the workload that the rule names.
      */
-    public static PodToken check(SignedToken token, String namespace, KubernetesRule rule, Instant now) {
+    public static PodToken check(
+            SignedToken token, String trustDomain, String namespace, KubernetesRule rule, Instant now) {
         TokenClaims claims = token.claims();
         String issuer = claims.requiredString("iss");
         if (!issuer.equals(token.expectedIssuer())) {
             throw notInRule("the issuer", issuer, namespace);
         }
-        String audience = KubernetesRule.audience(namespace);
+        String audience = KubernetesRule.audience(trustDomain, namespace);
         if (!claims.requiredStrings("aud").contains(audience)) {
             throw refused("it lacks the audience " + audience + "; use a projected token with this audience");
         }
         claims.checkTimes(MAX_LIFETIME, true, now);
         String subject = claims.requiredString("sub");
-        if (!subject.equals("system:serviceaccount:" + rule.namespace() + ":" + rule.serviceAccount())) {
+        if (!subject.equals(rule.subject())) {
             throw notInRule("the service account", subject, namespace);
         }
         Pod pod = boundPod(claims);

@@ -56,8 +56,16 @@ public record KubernetesRule(
         }
     }
 
-    /** Returns the audience that a pod's token needs to enroll in a Rollcall namespace. */
-    public static String audience(String rollcallNamespace) {
-        return "rollcall/" + rollcallNamespace;
+    /**
+     * Returns the audience that a pod's token needs to enroll in a Rollcall namespace. It includes the trust domain, so
+     * that a staging gateway cannot use the tokens that it receives at the production gateway.
+     */
+    public static String audience(String trustDomain, String rollcallNamespace) {
+        return "rollcall/" + trustDomain + "/" + rollcallNamespace;
+    }
+
+    /** Returns the {@code sub} claim of the pods' tokens. */
+    public String subject() {
+        return "system:serviceaccount:" + namespace + ":" + serviceAccount;
     }
 }

@@ -109,7 +109,7 @@ class IdentityLimitTest {
         var enrollment = new TokenEnrollment(tokens, identities, collector, limits, null, clock, Striped.lock(1));
         assertThatThrownBy(() -> enrollment.enroll(ALPHA, token, null, new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
-        assertThatThrownBy(() -> new PodEnrollment(null, identities, collector, limits, null, clock)
+        assertThatThrownBy(() -> new PodEnrollment(null, null, identities, collector, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
         collector.makeSpace(
