@@ -4,10 +4,8 @@ import static io.rollcall.server.testing.Eventually.await;
 import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static org.assertj.core.api.Assertions.withinPercentage;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.issuer.CertificateAuthority;
@@ -46,6 +44,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Enrolls the pods of the StatefulSet {@code web} as nodes 10 to 12, with tokens that the test signs. */
 @Tag("etcd")
@@ -83,15 +83,13 @@ class PodEnrollmentIT {
     }
 
     private void awaitKeys() {
-        await().until(() -> send(newKey(), "not a token").error().equals(REFUSED));
+        await().until(() -> send(newKey(), token("another-0", "a", 0)).message().contains("does not match"));
     }
 
     private static IssuanceRules rule(String jwks, String ca) {
         String issuer = ServiceAccountTokens.ISSUER;
         return new IssuanceRules(
-                null,
-                false,
-                new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
+                null, false, new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
     }
 
     private void configure(IssuanceRules settings) throws Exception {
@@ -158,7 +156,8 @@ class PodEnrollmentIT {
     @ParameterizedTest
     @CsvSource({", PT1H", "PT10M, PT10M", "PT24H, PT24H", "PT72H, PT72H"})
     void aPodsCredentials_lastOneHour_unlessALifetimeIsSet(Duration explicit, Duration expected) throws Exception {
-        configure(new IssuanceRules(explicit, false, rule(keyServer.url(), CA_PEM).kubernetes()));
+        configure(
+                new IssuanceRules(explicit, false, rule(keyServer.url(), CA_PEM).kubernetes()));
 
         assertThat(Long.parseLong(send(newKey(), token("web-0", "a", 0)).field("renew_after")))
                 .isCloseTo(expected.toSeconds() / 2, withinPercentage(10));
@@ -188,30 +187,26 @@ class PodEnrollmentIT {
     }
 
     @Test
-    void aClientWithoutASignedToken_learnsNothing_evenWhileAKeySetIsUnreachable() throws Exception {
+    void i1_anUnreachableKeySet_changesOnlyTheRepliesToItsOwnPods() throws Exception {
         String forged =
                 new ServiceAccountTokens("cluster").sign(ServiceAccountTokens.claims(namespace, "web-0", "a", now));
         List<EnrollmentClient> others =
-                List.of(new EnrollmentClient(admin.newNamespace()), new EnrollmentClient("none"));
+                List.of(newKey(), new EnrollmentClient(admin.newNamespace()), new EnrollmentClient("none"));
         Reply refused = send(newKey(), forged);
         assertThat(refused.error()).isEqualTo(REFUSED);
+
+        String untrusted = TenantFiles.newAuthority("unrelated").credential().certificatePem();
+        namespace = admin.newNamespace(rule(keyServer.url(), untrusted));
+        gateway.awaitLogged("the signing keys of the Kubernetes cluster cannot be fetched");
+
+        assertThat(send(newKey(), token("web-0", "a", 0)).error()).isEqualTo("unavailable");
         for (EnrollmentClient other : others) {
             assertThat(send(other, forged).body()).isEqualTo(refused.body());
         }
-
-        configure(rule(
-                keyServer.url(),
-                TenantFiles.newAuthority("unrelated").credential().certificatePem()));
-        try {
-            gateway.awaitLogged("the signing keys of the Kubernetes cluster cannot be fetched");
-            Reply unavailable = send(newKey(), token("web-0", "a", 0));
-            assertThat(unavailable.error()).isEqualTo("unavailable");
-            for (EnrollmentClient other : others) {
-                assertThat(send(other, forged).body()).isEqualTo(unavailable.body());
-            }
-        } finally {
-            configure(IssuanceRules.DEFAULT);
+        for (String stranger : List.of("not a token", tokenWith("sub", "system:serviceaccount:shop:backend"))) {
+            assertThat(send(newKey(), stranger).body()).isEqualTo(refused.body());
         }
+        configure(IssuanceRules.DEFAULT);
     }
 
     @Test

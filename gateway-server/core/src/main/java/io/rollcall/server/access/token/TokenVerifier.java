@@ -122,6 +122,15 @@ public final class TokenVerifier {
         return TokenClaims.of(token.getPayload());
     }
 
+    /** Returns whether a token has this {@code sub} claim. Verifies nothing, so the result must not grant access. */
+    public static boolean claimsSubject(String jwt, String subject) {
+        try {
+            return TokenClaims.of(parse(jwt).getPayload()).requiredString("sub").equals(subject);
+        } catch (RefusedException malformed) {
+            return false;
+        }
+    }
+
     private static SignedJWT parse(String jwt) {
         try {
             // Look at the names first, because Nimbus decodes and validates a key in the header while it parses (I4).

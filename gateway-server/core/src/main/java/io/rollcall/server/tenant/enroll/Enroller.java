@@ -204,7 +204,7 @@ public record Enroller(
      */
     private Proven pod(String name, String serviceAccountToken, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
-        ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(podEnrollment::unverified);
+        ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(PodEnrollment::unverified);
         PodToken token = podEnrollment.verify(namespace, serviceAccountToken);
         attempt.detail("pod", token.pod().name());
         attempt.detail("pod_uid", token.pod().uid());

@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
-import java.util.function.Supplier;
 import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.access.token.TokenVerifier;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Enrolls and renews the pods of a namespace's {@link KubernetesRule}. Thread-safe. */
 record PodEnrollment(
@@ -30,18 +31,22 @@ record PodEnrollment(
         EnrollmentAudit audit,
         Clock clock) {
 
+    /** Returns the refusal of a token whose signature was not verified. It does not reveal which namespaces have a rule. */
+    static EnrollmentRefusedException unverified() {
+        return Reason.KUBERNETES_TOKEN_REFUSED.because("the gateway cannot verify the service account token: the"
+                + " namespace does not exist or has no Kubernetes rule, or the rule's cluster has not signed the token;"
+                + " check the rule with 'rollcall namespace show NAMESPACE'");
+    }
+
     /**
-     * Returns the refusal of a token whose signature was not verified. It must not reveal which namespaces have a rule,
-     * so it depends on the state of all key sets, and not on the request.
+     * While the rule's keys are unavailable, its pods must retry instead of giving up. That reply reveals the rule, so
+     * only a caller that already knows the rule's service account receives it.
      */
-    EnrollmentRefusedException unverified() {
-        String problem = "the gateway cannot verify the service account token: the namespace does not exist or has no"
-                + " Kubernetes rule, or the rule's cluster has not signed the token";
-        return keys.areAllCurrent()
-                ? Reason.KUBERNETES_TOKEN_REFUSED.because(
-                        problem + "; check the rule with 'rollcall namespace show NAMESPACE'")
-                : Reason.UNAVAILABLE.because(
-                        problem + ", or the gateway cannot fetch that cluster's keys; retry later");
+    private EnrollmentRefusedException unverified(String namespace, KubernetesRule rule, String token) {
+        return !keys.areCurrent(namespace, rule) && TokenVerifier.claimsSubject(token, rule.subject())
+                ? Reason.UNAVAILABLE.because(
+                        "the gateway cannot fetch the keys that verify the service account token; retry later")
+                : unverified();
     }
 
     /** Checks that the token belongs to a pod of the rule's StatefulSet. Reads only memory. */
@@ -50,7 +55,8 @@ record PodEnrollment(
         if (rule == null) {
             throw unverified();
         }
-        SignedToken signed = keys.verify(namespace.name(), rule, token).orElseThrow(this::unverified);
+        SignedToken signed =
+                keys.verify(namespace.name(), rule, token).orElseThrow(() -> unverified(namespace.name(), rule, token));
         try {
             return PodToken.check(signed, trustDomain.get(), namespace.name(), rule, clock.instant());
         } catch (RefusedException e) {

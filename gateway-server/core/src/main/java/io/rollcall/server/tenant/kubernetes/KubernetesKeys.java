@@ -130,11 +130,11 @@ public final class KubernetesKeys {
         }
     }
 
-    /** Returns whether the last fetch of every key set has succeeded, and its keys are still valid. */
-    public boolean areAllCurrent() {
-        return entries.values().stream()
-                .map(Entry::keys)
-                .allMatch(keys -> keys != null && keys.lastError() == null && keys.keysOrNull() != null);
+    /** Returns whether the last fetch of the rule's keys has succeeded, and they are still valid. */
+    public boolean areCurrent(String namespace, KubernetesRule rule) {
+        Entry entry = entries.get(namespace);
+        RemoteJwks keys = entry != null && entry.cluster().equals(new Cluster(rule)) ? entry.keys() : null;
+        return keys != null && keys.lastError() == null && keys.keysOrNull() != null;
     }
 
     private record AlarmListener(Alarms alarms, Subject alarm) implements RemoteJwks.Listener {

@@ -141,7 +141,8 @@ class KubernetesKeysTest {
 
         assertThat(verify("slow", LOCAL, cluster)).isEmpty();
         assertThat(verify("alpha", remoteRule(), cluster)).isPresent();
-        assertThat(keys.areAllCurrent()).isFalse();
+        assertThat(keys.areCurrent("slow", LOCAL)).isFalse();
+        assertThat(keys.areCurrent("alpha", remoteRule())).isTrue();
     }
 
     @Test
@@ -160,7 +161,7 @@ class KubernetesKeysTest {
         assertThat(verify("alpha", LOCAL, cluster)).isEmpty();
         nextFetch().run();
         assertThat(alarms.all()).isEmpty();
-        assertThat(keys.areAllCurrent()).isTrue();
+        assertThat(keys.areCurrent("alpha", LOCAL)).isTrue();
     }
 
     @Test
