@@ -75,7 +75,7 @@ final class ManagedNamespaceFormat {
     }
 
     /** Formats a rule as the argument of {@code --kubernetes}. */
-    private static String rule(JsonNode rule) {
+    static String rule(JsonNode rule) {
         return NamespaceOptions.RULE_KEYS.stream()
                         .map(key -> key + "=" + text(rule, NamespaceOptions.field(key)))
                         .filter(pair -> !pair.endsWith("="))

@@ -6,6 +6,8 @@ import io.rollcall.text.Consequences;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,7 +92,8 @@ final class NamespaceCommand {
             output.print(Json.fields(created), result);
             output.note(
                     created.hasNonNull("kubernetes_join_token")
-                            ? "The audience for pods is " + text(created, "kubernetes_audience") + ". Pods enroll with this join token, which contains no secret: "
+                            ? "The audience for pods is " + text(created, "kubernetes_audience")
+                                    + ". Pods enroll with this join token, which contains no secret: "
                                     + text(created, "kubernetes_join_token")
                             : "To enroll a node, create a join token: rollcall join-token create " + namespace
                                     + adminOption());
@@ -146,7 +149,10 @@ final class NamespaceCommand {
 
     @Command(
             name = "configure",
-            description = "Changes the given settings of a namespace, and keeps the others.",
+            description = {
+                "Changes the given settings of a namespace, and keeps the others.",
+                "It asks before it replaces a Kubernetes rule with one for other pods."
+            },
             footer = {
                 "  rollcall namespace configure alpha --credential-lifetime 12h",
                 "  rollcall namespace configure alpha --set heartbeat-interval=10s --set node-timeout=1m",
@@ -156,17 +162,39 @@ final class NamespaceCommand {
         @Mixin
         private NamespaceOptions options = new NamespaceOptions();
 
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
         @Override
         void run(AdminClient api) {
             Map<String, @Nullable Object> body = options.fields();
             if (body.isEmpty()) {
                 throw new IllegalArgumentException("give at least one setting to change (see --help)");
             }
+            if (body.get("kubernetes") instanceof Map<?, ?> rule) {
+                confirmReplacement(api.get(path()).at("/enrollment/kubernetes"), rule);
+            }
             ManagedNamespaceFormat.print(output, api.send("PATCH", path(), body));
             if (body.containsKey("kubernetes")) {
                 output.warn(Consequences.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", namespace));
             }
             options.warnIfRisky(output);
+        }
+
+        /** A user who wants to admit a second StatefulSet would otherwise lock out the first one. */
+        private void confirmReplacement(JsonNode current, Map<?, ?> next) {
+            boolean hasOtherPods = Stream.of("namespace", "service_account", "stateful_set", "issuer")
+                    .anyMatch(field -> !current.path(field).asText().equals(Objects.toString(next.get(field), "")));
+            if (current.isObject() && hasOtherPods) {
+                confirmation.require(
+                        output,
+                        "Replace the Kubernetes rule of " + namespace + "?",
+                        List.of(
+                                "A namespace has only one Kubernetes rule, so the new one replaces "
+                                        + ManagedNamespaceFormat.rule(current) + ".",
+                                "That rule's pods can then neither enroll nor renew. To admit a second workload, give"
+                                        + " it a join token or its own namespace."));
+            }
         }
     }
 

@@ -342,6 +342,19 @@ class AdminApiIT {
                                 .kubernetesJoinToken("shop")
                                 .orElseThrow()
                                 .format());
+        cli.ok("namespace configure shop --kubernetes " + rule.replace("10-14", "10-19"));
+        String second = "namespace configure shop --kubernetes " + rule.replace("set=raft", "set=web");
+        AdminCli.Result unconfirmed = cli.run(second);
+        assertThat(unconfirmed.exitCode()).isEqualTo(2);
+        assertThat(unconfirmed.err()).contains("only one Kubernetes rule", "stateful-set=raft", "pass --yes");
+        assertThat(cli.ok("namespace show shop").out()).contains("stateful-set=raft,node-ids=10-19");
+        assertThat(cli.ok(second + " --yes").out()).contains("stateful-set=web", "rollcall/rollcall.dev/shop");
+        assertThat(cli.ok("namespace configure shop --credential-lifetime default")
+                        .out())
+                .containsPattern("credential lifetime +1d")
+                .containsPattern("lifetime for pods +1h");
+        assertThat(cli.ok("namespace configure shop --credential-lifetime 10m").out())
+                .containsPattern("lifetime for pods +10m");
         AdminCli.Result removal = cli.ok("namespace configure shop --kubernetes none");
         assertThat(removal.out()).contains("10m").doesNotContain("pods");
         assertThat(removal.err()).contains("does not stop the pods", "revoke their nodes");
