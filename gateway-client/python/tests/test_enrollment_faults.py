@@ -75,9 +75,20 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             (real_ca + self.server.ca, "was not issued by the CA that matches the join token's pin"),
         ):
             self.server.served_ca = served
-            self.assertFalse(self.assert_fails(message, token).is_transient)
+            error = self.assert_fails(message, token)
+            self.assertFalse(error.is_transient)
+            self.assertIn("has been rotated, use the new token from 'rollcall join-token create ", str(error))
         self.assertEqual(["/v1/ca"] * 3, self.server.paths)
         self.assert_only_key_remains()
+
+    def test_a_pod_whose_token_pins_a_rotated_ca_is_advised_to_get_the_new_token(self):
+        old_ca = (shared_files()[0].certs / "gateway" / "ca.pem").read_text()
+        token = self.server.pod_token.replace(pin_of(self.server.ca), pin_of(old_ca))
+        pod_token = self.directory.with_name("pod-token")
+        pod_token.write_text("a.b.c")
+        for served in (self.server.ca + old_ca, self.server.ca):
+            self.server.served_ca = served
+            self.assert_fails("new token from 'rollcall namespace show ", token, kubernetes_token_file=pod_token)
 
     def test_e3_a_server_with_another_name_never_receives_the_secret(self):
         token = with_addresses(self.server.token, f"gateway.example.org:{self.server.port}")

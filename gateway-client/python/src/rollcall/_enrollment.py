@@ -290,6 +290,15 @@ def _request(
                 raise  # Every gateway would refuse this request.
             failures.append(e)
     failure = _combine(failures)
+    if token is not None and failure.reason == "untrusted_server":
+        # A token pins the CA that the gateway had when it was created. The token for pods is kept for years.
+        command = "join-token create" if token.secret else "namespace show"
+        failure = EnrollmentError(
+            "the join token cannot verify the gateway. If the gateway's CA has been rotated, use the new token from"
+            f" 'rollcall {command} {token.namespace}'. Otherwise: {failure}",
+            failure.reason,
+            is_transient=failure.is_transient,
+        )
     if (
         token is not None
         and ca is None

@@ -352,6 +352,25 @@ class EnrollCommandIT {
         assertSecretIsWithheld(otherName, realCa(), "is not valid for the name localhost");
     }
 
+    @Test
+    void aTokenThatPinsARotatedCa_namesTheCommandThatPrintsTheNewOne(@TempDir Path mount) throws Exception {
+        CertificateAuthority rotated =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=rotated"), Clock.systemUTC());
+        String podToken = Files.writeString(mount.resolve("token"), "a.b.c").toString();
+        String newCa = PemText.of(rotated.authority());
+        for (String served : List.of(newCa + realCa(), newCa)) {
+            try (var port = new ImpostorPort(rotated.certificate(CertificateSpec.server("CN=gateway")), served)) {
+                JoinToken old = at(port.address());
+                JoinToken forPods = new JoinToken(old.addresses(), old.namespace(), old.pin(), Optional.empty());
+
+                assertThat(run(CREDENTIALS, "enroll", old.format()))
+                        .contains("new token from 'rollcall join-token create " + old.namespace() + "'");
+                assertThat(run(CREDENTIALS, "enroll", forPods.format(), "--kubernetes-token-file", podToken))
+                        .contains("new token from 'rollcall namespace show " + old.namespace() + "'");
+            }
+        }
+    }
+
     private void assertSecretIsWithheld(Credential server, String ca, String message) throws Exception {
         try (ImpostorPort port = new ImpostorPort(server, ca)) {
             port.respond(403, "");

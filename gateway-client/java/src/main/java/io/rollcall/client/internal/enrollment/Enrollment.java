@@ -247,7 +247,7 @@ public final class Enrollment {
                                         .plusNanos(System.nanoTime() - start)
                                         .compareTo(timeout)
                                 >= 0) {
-                    throw explainLoopback(token, e);
+                    throw explainLoopback(token, explainRotation(token, e));
                 }
                 try {
                     Thread.sleep(pause.toMillis());
@@ -257,6 +257,20 @@ public final class Enrollment {
                 }
             }
         }
+    }
+
+    /** A token pins the CA that the gateway had when it was created. The token for pods is kept for years. */
+    private static EnrollmentException explainRotation(JoinToken token, EnrollmentException failure) {
+        if (!failure.reason().equals(EnrollmentFailures.UNTRUSTED_SERVER)) {
+            return failure;
+        }
+        String command = token.secret().isPresent() ? "join-token create" : "namespace show";
+        return new EnrollmentException(
+                failure.reason(),
+                failure.isTransient(),
+                "the join token cannot verify the gateway. If the gateway's CA has been rotated, use the new token from"
+                        + " 'rollcall " + command + " " + token.namespace() + "'. Otherwise: " + failure.getMessage(),
+                failure);
     }
 
     /** A transient failure stays transient, because a gateway on this machine may still be starting. */

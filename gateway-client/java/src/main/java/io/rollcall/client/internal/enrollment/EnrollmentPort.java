@@ -49,8 +49,7 @@ record EnrollmentPort(HostPort address, Clock clock) {
                     .orElseThrow(() -> permanent(
                             EnrollmentFailures.UNTRUSTED_SERVER,
                             "the CA of " + address + " does not match the pin in the join token, so the token was not"
-                                    + " sent; the token is for another gateway, the gateway has a new CA, or a proxy"
-                                    + " intercepts the connection"));
+                                    + " sent; the token is for another gateway, or a proxy intercepts the connection"));
         } catch (PemException e) {
             throw wrongPort("it sent no CA certificate");
         } catch (IOException e) {
