@@ -22,9 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +54,9 @@ class ConsoleCertificateIT {
             assertThat(presented(gateway, gateway.consoleUrl(), "A.Example.org"))
                     .isEqualTo(first);
             assertThat(presented(gateway, gateway.consoleUrl(), "gateway.internal"))
+                    .isEqualTo(own);
+            assertThat(presented(gateway, gateway.consoleUrl()))
+                    .as("without a name")
                     .isEqualTo(own);
             assertThat(presented(gateway, "https://" + gateway.enrollAddress(), "localhost"))
                     .isEqualTo(own);
@@ -128,7 +131,7 @@ class ConsoleCertificateIT {
                 .until(() -> presented(gateway, gateway.consoleUrl(), "localhost"), expected::equals);
     }
 
-    private X509Certificate presented(InProcessGateway gateway, String url, String name) throws Exception {
+    private X509Certificate presented(InProcessGateway gateway, String url, String... names) throws Exception {
         Path both = Files.writeString(
                 dir.resolve("both.pem"),
                 publicCa.credential().certificatePem()
@@ -138,7 +141,8 @@ class ConsoleCertificateIT {
                 .getSocketFactory()
                 .createSocket("localhost", URI.create(url).getPort())) {
             SSLParameters parameters = socket.getSSLParameters();
-            parameters.setServerNames(List.of(new SNIHostName(name)));
+            parameters.setServerNames(
+                    Stream.of(names).<SNIServerName>map(SNIHostName::new).toList());
             socket.setSSLParameters(parameters);
             socket.startHandshake();
             return (X509Certificate) socket.getSession().getPeerCertificates()[0];

@@ -16,9 +16,10 @@ import org.eclipse.jetty.util.ssl.X509;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents {@code console-certificate} to a client that requests one of its names (RFC 6066 §3) or no name. A client
- * that requests another name, or that lists the gateway's CA as trusted (RFC 8446 §4.2.4), receives the certificate of
- * the other ports. The CLI sends that list, so {@code admin.json} does not depend on the console's CA.
+ * Presents {@code console-certificate} only to a client that requests one of its names (RFC 6066 §3). A client that
+ * requests another name, or none as a load balancer's health check does, receives the certificate of the other ports.
+ * So does a client that lists the gateway's CA as trusted (RFC 8446 §4.2.4). The CLI sends that list, so
+ * {@code admin.json} does not depend on the console's CA.
  */
 final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
     private static final String BROWSERS = "browsers";
@@ -51,7 +52,7 @@ final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
                         .flatMap(name ->
                                 name instanceof SNIHostName host ? Stream.of(host.getAsciiName()) : Stream.empty())
                         .map(host -> host.toLowerCase(Locale.ROOT))
-                        .allMatch(host -> names.getHosts().contains(host)
+                        .anyMatch(host -> names.getHosts().contains(host)
                                 || names.getWilds().contains(host.substring(host.indexOf('.') + 1)));
     }
 
