@@ -2,6 +2,7 @@
 
 import contextlib
 import errno
+import json
 import os
 import pickle
 import socket
@@ -127,8 +128,33 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         enroll(self.server.token, self.directory, timeout=TIMEOUT)
         self.server.refuse(503, "wrong_master_key")
         with mock.patch("rollcall._enrollment.Deadline", wraps=Deadline) as deadline, self.assertLogs("rollcall"):
-            enroll(with_addresses(self.server.token, "localhost:1", "localhost:2"), self.directory, timeout=9)
-        self.assertEqual([3, 3, 3], [call.args[0] for call in deadline.call_args_list])
+            with mock.patch("time.sleep"):
+                enroll(with_addresses(self.server.token, "localhost:1", "localhost:2"), self.directory, timeout=9)
+        shares = [call.args[0] for call in deadline.call_args_list]
+        self.assertEqual([3, 3, 3], shares[:3])
+        self.assertTrue(all(share < 3 for share in shares[3:]), "the retries share the remaining time")
+
+    def test_behind_a_round_robin_balancer_a_retry_reaches_the_other_gateway(self):
+        def respond(handler):
+            if len(self.server.paths) % 2 == 0:  # Every second connection leads to the unfit gateway.
+                handler.reply(503, json.dumps({"error": "unavailable", "message": "the disk is full"}))
+            else:
+                handler.reply(403, json.dumps({"error": "identity_revoked", "message": "from the other gateway"}))
+
+        enroll(self.server.token, self.directory / "enrolled", timeout=TIMEOUT)
+        self.server.respond = respond
+        for name, earlier_connections in (("new", 0), ("enrolled", 1)):
+            self.server.paths = [""] * earlier_connections
+            with self.subTest(name), mock.patch("time.sleep", side_effect=[None]):
+                with self.assertRaisesRegex(EnrollmentError, "from the other gateway"):
+                    enroll(self.server.token, self.directory / name, timeout=TIMEOUT)
+
+    def test_while_the_gateways_are_down_an_enrolled_directory_is_used_after_three_attempts(self):
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        self.server.refuse(503, "unavailable")
+        with mock.patch("time.sleep"), self.assertLogs("rollcall", "WARNING"):
+            enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        self.assertEqual(3, len(self.server.claims[1:]))
 
     def test_an_error_keeps_its_fields_when_it_is_pickled(self):
         error = self.assert_fails("localhost:1", with_addresses(self.server.token, "localhost:1"), timeout=0)

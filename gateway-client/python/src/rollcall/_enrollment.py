@@ -26,6 +26,8 @@ from ._join_token import JoinToken
 _log = logging.getLogger("rollcall")
 MAX_REQUEST_TIMEOUT = 10.0
 _MAX_BACKOFF = 5.0
+# Behind a load balancer, a retry can reach another gateway. More attempts would delay a start while all are down.
+_MAX_VERIFY_ATTEMPTS = 3
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 # The refusals after which the join token is tried. A renewal receives them only from a verified gateway.
 _NEEDS_TOKEN = ("not_enrolled", "key_expired")
@@ -162,8 +164,7 @@ def _needs_token(
     if pod_token and state.kubernetes_token_file:  # The pod may now mount its token elsewhere.
         state = dataclasses.replace(state, kubernetes_token_file=pod_token)
     try:
-        share = _share(timeout, {*state.enroll_addresses, *token.addresses})
-        renewed = _request(directory, state, None, share, threading.Event(), fallbacks=token.addresses)
+        renewed = _verify(directory, state, token.addresses, timeout)
     except EnrollmentError as e:
         if e.is_transient:
             _log.warning("Cannot verify that %s can still renew: %s", directory.path, e)
@@ -175,6 +176,23 @@ def _needs_token(
     if directory.is_writable() and (directory.damage() or renewed.supersedes(directory.require_current())):
         directory.install(renewed.files, renewed.state)
     return False
+
+
+def _verify(directory: EnrolledDirectory, state: EnrollmentState, fallbacks: Sequence[str], timeout: float) -> Issued:
+    """Requests a renewal. The retries end within the time that one silent address would take."""
+    give_up_at = time.monotonic() + min(timeout, MAX_REQUEST_TIMEOUT)
+    failures = 0
+    while True:
+        try:
+            share = _share(timeout, {*state.enroll_addresses, *fallbacks})
+            return _request(directory, state, None, share, threading.Event(), fallbacks=fallbacks)
+        except EnrollmentError as e:
+            delay = retry_delay(e, failures, _MAX_BACKOFF)
+            failures += 1
+            timeout = give_up_at - time.monotonic() - delay
+            if not e.is_transient or failures == _MAX_VERIFY_ATTEMPTS or timeout <= 0:
+                raise
+            time.sleep(delay)
 
 
 def _is_for_another_gateway(
@@ -203,10 +221,11 @@ def _use_token(
     directory.prepare(_node_key.generate_key)
     give_up_at = time.monotonic() + timeout
     failures = 0
+    pinned_cas: Dict[str, str] = {}
     while True:
         try:
             share = _share(give_up_at - time.monotonic(), token.addresses)
-            issued = _request(directory, state, token, share, threading.Event(), name=name)
+            issued = _request(directory, state, token, share, threading.Event(), name=name, pinned_cas=pinned_cas)
             break
         except EnrollmentError as e:
             delay = retry_delay(e, failures, _MAX_BACKOFF)
@@ -260,12 +279,18 @@ def _request(
     *,
     fallbacks: Sequence[str] = (),
     name: str = "",
+    pinned_cas: Optional[Dict[str, str]] = None,
 ) -> Issued:
     """Returns credentials from the first address that issues them.
 
     ``token`` is None for a renewal. The addresses are tried in random order, which spreads the load, and then
     the ``fallbacks``.
+
+    ``pinned_cas`` keeps each address's CA, so that a retry opens one connection. With two connections per attempt, a
+    round-robin load balancer would send every request to the same one of two gateways. The addresses do not share a
+    download, because the pin covers only the key, and one server could alter the rest of the certificate.
     """
+    pinned_cas = {} if pinned_cas is None else pinned_cas
     key = directory.signing_key()
     proof, secret = _proof(state, token)
     if token is None:
@@ -281,7 +306,8 @@ def _request(
                 ca = read_ca_certificates(directory.gateway_ca())
                 ca_description = f"a CA in {directory.path / 'ca.pem'}"
             else:
-                ca, ca_description = port.fetch_ca(token.pin), "the CA that matches the join token's pin"
+                ca = pinned_cas[target] = pinned_cas.get(target) or port.fetch_ca(token.pin)
+                ca_description = "the CA that matches the join token's pin"
             claims = {"aud": "rollcall-enrollment", "namespace": state.namespace, "iat": int(time.time()), **proof}
             reply = port.post(key.sign(claims, typ="rollcall-enroll+jwt", jwk=key.jwk), ca, ca_description, secret)
             return Issued.parse(reply, target, key.public_key_info, state)

@@ -127,6 +127,26 @@ class JavaEnrollmentIT {
                 .hasMessageNotContaining("loopback");
     }
 
+    @Test
+    void behindARoundRobinBalancer_aRetryReachesTheOtherGateway() throws Exception {
+        int working = HostPort.parse(gateway.enrollAddress(), 1).port();
+        int failing = 1;
+        try (Relay balancer = new Relay(working)) {
+            balancer.alternate(working, failing); // The CA's download succeeds, and the request fails.
+            enrollAt(balancer.target(), admin.token(namespace, 1), TIMEOUT);
+
+            Enrollment enrollment = Enrollment.in(dir, TIMEOUT);
+            EnrolledFiles.setEnrollAddress(dir, balancer.target());
+            balancer.alternate(failing, working);
+            assertThat(enrollment.verify().outage()).isEmpty();
+
+            balancer.alternate(failing, working);
+            Path issued = EnrolledFiles.current(dir);
+            enrollment.renewAt(List.of(balancer.target()));
+            assertThat(EnrolledFiles.current(dir)).isNotEqualTo(issued);
+        }
+    }
+
     private void enrollAt(String addresses, JoinToken token, Duration timeout) {
         List<HostPort> parsed = Stream.of(addresses.split(","))
                 .map(text -> HostPort.parse(text, 1))

@@ -158,7 +158,7 @@ class ProxyIT {
         assertThat(run(0, "namespace", "list")).contains("managed-");
 
         environment.put("https_proxy", "http://127.0.0.1:" + port);
-        for (String line : List.of("namespace create shop", "node list --timeout=60s", "enroll --timeout=60s")) {
+        for (String line : List.of("namespace create shop", "node list --timeout=60s", "enroll --timeout=5s")) {
             assertThat(run(3, line.split(" "))).contains("proxy 127.0.0.1:" + port, " 407");
         }
         environment.put("https_proxy", "http://ana:wrong@127.0.0.1:" + port);

@@ -215,7 +215,8 @@ class RolloutIT {
         missAMove();
         try (GatewayClient client = builder().build()) {
             assertThatThrownBy(client::stats).hasMessageContaining("[::1]");
-            assertThatThrownBy(() -> enrollment.renewAt(List.of())).hasMessageContaining("--enroll-address");
+            assertThatThrownBy(() -> Enrollment.in(dir, Duration.ofSeconds(1)).renewAt(List.of()))
+                    .hasMessageContaining("--enroll-address");
 
             enrollment.renewAt(List.of("localhost"));
 

@@ -10,10 +10,11 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 
 /** A TCP proxy for a local server. A test can close the proxy or its connections while the server keeps running. */
 public final class Relay implements AutoCloseable {
-    private volatile int serverPort;
+    private volatile IntSupplier serverPort;
     private final ChunkHook hook;
     private final ServerSocket listening = new ServerSocket();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -32,7 +33,7 @@ public final class Relay implements AutoCloseable {
     }
 
     public Relay(int serverPort, ChunkHook hook) throws IOException {
-        this.serverPort = serverPort;
+        this.serverPort = () -> serverPort;
         this.hook = hook;
         listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         start("relay " + listening.getLocalPort(), this::accept);
@@ -46,8 +47,14 @@ public final class Relay implements AutoCloseable {
 
     /** Forwards new connections to another port, and closes the open ones. */
     public void redirect(int port) {
-        serverPort = port;
+        serverPort = () -> port;
         closeConnections();
+    }
+
+    /** Forwards new connections to the ports in turn, as a round-robin load balancer does. */
+    public void alternate(int... ports) {
+        AtomicInteger turn = new AtomicInteger();
+        serverPort = () -> ports[turn.getAndIncrement() % ports.length];
     }
 
     public String target() {
@@ -77,7 +84,7 @@ public final class Relay implements AutoCloseable {
     private void connect(Socket client) throws IOException {
         Socket server;
         try {
-            server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+            server = new Socket(InetAddress.getLoopbackAddress(), serverPort.getAsInt());
         } catch (IOException e) {
             client.close(); // The server refused the connection.
             return;

@@ -17,10 +17,13 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -40,6 +43,12 @@ public final class Enrollment {
 
     /** The time that remains for the last retry, so that a timeout does not hide the cause of the earlier failures. */
     private static final Duration MIN_RETRY_TIME = Duration.ofSeconds(1);
+
+    /**
+     * The attempts to verify an enrolled directory. Behind a load balancer, a retry can reach another gateway. More
+     * attempts would delay a node's start while all gateways are down.
+     */
+    private static final int MAX_VERIFY_ATTEMPTS = 3;
 
     /** The failures which show that the token's gateway is not at an address. */
     private static final Set<String> NO_GATEWAY =
@@ -196,7 +205,9 @@ public final class Enrollment {
         // A pod may now mount its token elsewhere.
         Optional<Path> podToken = state.kubernetesToken().map(options.kubernetesToken()::orElse);
         try {
-            EnrollmentReply reply = requestRenewal(state, podToken, addresses, fallbacks, !isWritable());
+            EnrollmentReply reply = withRetries(
+                    MAX_VERIFY_ATTEMPTS,
+                    remaining -> requestRenewal(state, podToken, addresses, fallbacks, !isWritable(), remaining));
             if (isWritable()
                     && (reply.supersedes(state, clock.instant()) || !podToken.equals(state.kubernetesToken()))) {
                 writer.publish(reply.files(state.joinTokenId(), podToken));
@@ -228,26 +239,46 @@ public final class Enrollment {
         return permanent(EnrollmentFailures.DIRECTORY_IN_USE, directory.path() + " " + problem);
     }
 
+    /**
+     * Downloads the CA only once from each address, so that a retry opens one connection. With two connections per
+     * attempt, a round-robin load balancer would send every request to the same one of two gateways. The addresses do
+     * not share a download, because the pin covers only the key, and a server could alter the rest of the certificate.
+     */
     private EnrollmentReply requestUntilTimeout(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+        Map<HostPort, X509Certificate> cas = new HashMap<>();
+        try {
+            return withRetries(Integer.MAX_VALUE, remaining -> {
+                EnrollmentRequest request =
+                        EnrollmentRequest.enrollment(directory.signingKey(), token, options, identity);
+                return ports.send(token.addresses(), List.of(), remaining, (port, share) -> {
+                    X509Certificate ca =
+                            cas.computeIfAbsent(port.address(), unused -> port.fetchCa(token.pin(), share));
+                    return port.send(request, List.of(ca), "the join token", share);
+                });
+            });
+        } catch (EnrollmentException e) {
+            throw explainLoopback(token, explainRotation(token, e));
+        }
+    }
+
+    /**
+     * Retries transient failures with backoff, until the timeout.
+     *
+     * @param attempt receives the remaining time
+     */
+    private <T> T withRetries(int maxAttempts, Function<Duration, T> attempt) {
         Backoff backoff = new Backoff(random);
         long start = System.nanoTime();
-        while (true) {
-            EnrollmentRequest request = EnrollmentRequest.enrollment(directory.signingKey(), token, options, identity);
+        for (int attempts = 1; ; attempts++) {
             try {
-                return ports.send(
-                        token.addresses(),
-                        List.of(),
-                        timeout.minusNanos(System.nanoTime() - start),
-                        (port, share) ->
-                                port.send(request, List.of(port.fetchCa(token.pin(), share)), "the join token", share));
+                return attempt.apply(timeout.minusNanos(System.nanoTime() - start));
             } catch (EnrollmentException e) {
                 Duration pause = backoff.next(MAX_BACKOFF);
+                Duration remaining = timeout.minusNanos(System.nanoTime() - start);
                 if (!e.isTransient()
-                        || pause.plus(MIN_RETRY_TIME)
-                                        .plusNanos(System.nanoTime() - start)
-                                        .compareTo(timeout)
-                                >= 0) {
-                    throw explainLoopback(token, explainRotation(token, e));
+                        || attempts == maxAttempts
+                        || pause.plus(MIN_RETRY_TIME).compareTo(remaining) >= 0) {
+                    throw e;
                 }
                 try {
                     Thread.sleep(pause.toMillis());
@@ -292,20 +323,22 @@ public final class Enrollment {
 
     /**
      * Renews the credentials now, even if they have expired, and replaces the files atomically. The directory's CAs
-     * must verify the server.
+     * must verify the server. Transient failures are retried until the timeout.
      *
      * @param addresses the enrollment ports as {@code host} or {@code host:port}, or none to use the stored addresses.
      *     The default port is that of the first stored address.
      */
     public EnrollmentState renewAt(List<String> addresses) {
         EnrollmentState state = requireState();
-        return renew(state, addresses(state, addresses, List.of()), false);
+        List<HostPort> all = addresses(state, addresses, List.of());
+        return withRetries(Integer.MAX_VALUE, remaining -> renew(state, all, false, remaining));
     }
 
-    private EnrollmentState renew(EnrollmentState state, List<HostPort> addresses, boolean isProvisional) {
+    private EnrollmentState renew(
+            EnrollmentState state, List<HostPort> addresses, boolean isProvisional, Duration limit) {
         writer.requireWritable();
         state.damage().ifPresent(damage -> log.warn("Repairing {}: {}", directory.path(), damage));
-        writer.publish(requestRenewal(state, state.kubernetesToken(), addresses, List.of(), isProvisional)
+        writer.publish(requestRenewal(state, state.kubernetesToken(), addresses, List.of(), isProvisional, limit)
                 .files(state.joinTokenId(), state.kubernetesToken()));
         return directory.state();
     }
@@ -313,7 +346,8 @@ public final class Enrollment {
     /** Checks that a renewal would succeed, by requesting credentials and discarding them. */
     public void checkRenewal() {
         EnrollmentState state = requireState();
-        requestRenewal(state, state.kubernetesToken(), addresses(state, List.of(), List.of()), List.of(), true);
+        requestRenewal(
+                state, state.kubernetesToken(), addresses(state, List.of(), List.of()), List.of(), true, timeout);
     }
 
     /** Adds the hosts of a client's explicit targets, because the stored addresses may no longer exist. */
@@ -334,7 +368,8 @@ public final class Enrollment {
             Optional<Path> podToken,
             List<HostPort> addresses,
             List<HostPort> fallbacks,
-            boolean isProvisional) {
+            boolean isProvisional,
+            Duration limit) {
         EnrollmentRequest request = EnrollmentRequest.renewal(directory.signingKey(), state, podToken);
         if (isProvisional) {
             request.reportInstalled(state.version());
@@ -342,7 +377,7 @@ public final class Enrollment {
         List<X509Certificate> cas = directory.gatewayCas();
         String source = directory.path().resolve(EnrollmentDirectory.GATEWAY_CA).toString();
         EnrollmentReply reply =
-                ports.send(addresses, fallbacks, timeout, (port, share) -> port.send(request, cas, source, share));
+                ports.send(addresses, fallbacks, limit, (port, share) -> port.send(request, cas, source, share));
         reply.requireIdentity(state.identity());
         return reply;
     }
@@ -383,7 +418,7 @@ public final class Enrollment {
     private Renewer renewer(Supplier<EnrollmentState> states, List<Target> explicit) {
         Consumer<List<String>> renewal = given -> {
             EnrollmentState state = states.get();
-            renew(state, addresses(state, given, explicit), true);
+            renew(state, addresses(state, given, explicit), true, timeout);
         };
         return new Renewer(
                 new PolledState(directory.path(), states),
