@@ -49,6 +49,9 @@ final class AdminClient {
     /** The JDK's message for a proxy that opened no tunnel. The HTTP status follows. */
     private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
 
+    /** The start of the JDK's messages for a connection that was closed before its TLS handshake had completed. */
+    private static final String HANDSHAKE_CLOSED = "Remote host ";
+
     private static final String REPLACE_TOKEN =
             "download a new file under Tokens in the console, or run 'rollcall-gateway reset-admin-token' at the gateway";
 
@@ -137,7 +140,7 @@ final class AdminClient {
     }
 
     /**
-     * Repeats a request only if no connection was opened, so that a change is never applied twice. The limit is a time,
+     * Repeats a request only if it was not sent, so that a change is never applied twice. The limit is a time,
      * because an attempt to reach a host that is gone takes seconds to fail.
      */
     private JsonNode call(HttpRequest request, boolean isChange) {
@@ -148,12 +151,7 @@ final class AdminClient {
                     return body(http.sendAsync(request, BodyHandlers.ofByteArray())
                             .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
                 } catch (ExecutionException e) {
-                    boolean isRefused = causedBy(e, ConnectException.class)
-                            && !causedBy(e, UnresolvedAddressException.class)
-                            && !causedBy(e, HttpConnectTimeoutException.class);
-                    // A proxy reports a refused connection with a status of 500 or more.
-                    if (!(isRefused || String.valueOf(e.getMessage()).contains(TUNNEL_FAILED + "5"))
-                            || nanoTime.getAsLong() - start >= RETRY_TIMEOUT.toNanos()) {
+                    if (!isUnavailable(e) || nanoTime.getAsLong() - start >= RETRY_TIMEOUT.toNanos()) {
                         throw explain(request, isChange, e);
                     }
                     pause.await(attempt);
@@ -165,6 +163,21 @@ final class AdminClient {
             Thread.currentThread().interrupt();
             throw noResponse(isChange, "interrupted");
         }
+    }
+
+    /** Returns whether no connection was established, and another attempt may reach a gateway. */
+    private static boolean isUnavailable(ExecutionException failure) {
+        // The connect timeout includes the TLS handshake, which a frozen gateway never completes.
+        boolean isSilentOrRefused = causedBy(failure, HttpConnectTimeoutException.class)
+                || (causedBy(failure, ConnectException.class) && !causedBy(failure, UnresolvedAddressException.class));
+        // A load balancer accepts the connection, and closes it if its gateway is down.
+        boolean isClosed = causes(failure)
+                .anyMatch(cause -> cause instanceof SSLHandshakeException
+                        && String.valueOf(cause.getMessage()).startsWith(HANDSHAKE_CLOSED));
+        // A proxy reports a refused connection with a status of 500 or more.
+        return isSilentOrRefused
+                || isClosed
+                || String.valueOf(failure.getMessage()).contains(TUNNEL_FAILED + "5");
     }
 
     private JsonNode body(HttpResponse<byte[]> response) {

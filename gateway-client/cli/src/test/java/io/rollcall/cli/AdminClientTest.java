@@ -3,6 +3,9 @@ package io.rollcall.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.testing.TestPorts;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -13,12 +16,21 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,10 +81,13 @@ class AdminClientTest {
     }
 
     @Test
-    void aRefusedConnection_isRetried_butAnOpenedOneIsNot() throws Exception {
+    void aRefusedConnectionOrAClosedHandshake_isRetried_butASentRequestIsNot() throws Exception {
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
         int port = TestPorts.reserve();
-        AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), null, "token");
+        CertificateAuthority ca =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=CA"), Clock.systemUTC());
+        List<X509Certificate> trusted = List.of(ca.credential().certificate());
+        AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, trusted, null, "token");
         AtomicInteger pauses = new AtomicInteger();
         // A host that is gone makes each attempt slow, which must not multiply the wait.
         for (int secondsPerAttempt : List.of(1, 5)) {
@@ -83,20 +98,25 @@ class AdminClientTest {
             assertThat(Duration.ofNanos(clock.getAsLong())).isEqualTo(AdminClient.RETRY_TIMEOUT);
         }
 
+        // A TLS socket reads the first byte of the request, and a plain socket that of the handshake.
+        Iterator<ServerSocketFactory> servers = List.of(
+                        ServerSocketFactory.getDefault(),
+                        tlsServer(ca.certificate(CertificateSpec.server("CN=gateway"))))
+                .iterator();
         AdminClient client = new AdminClient(
                 file,
                 failures -> {
                     pauses.set(failures);
-                    if (failures == 2) {
-                        closeOneConnection(loopback, port);
+                    if (failures >= 2) {
+                        closeOneConnection(servers.next(), loopback, port);
                     }
                 },
                 () -> 0,
                 new Output());
         assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                 .isInstanceOf(AdminException.class)
-                .hasMessageNotContaining("start the gateway");
-        assertThat(pauses).hasValue(2);
+                .hasMessageContaining("may have been applied");
+        assertThat(pauses).hasValue(3);
     }
 
     @Test
@@ -112,7 +132,9 @@ class AdminClientTest {
             new Thread(clientHello).start();
             String url = "https://127.0.0.1:" + server.getLocalPort();
             AdminFile file = new AdminFile(Path.of("admin.json"), url, List.of(), null, "token");
-            AdminClient client = new AdminClient(file, failures -> {}, System::nanoTime, new Output());
+            AtomicLong nanos = new AtomicLong();
+            LongSupplier noTimeToRetry = () -> nanos.addAndGet(AdminClient.RETRY_TIMEOUT.toNanos());
+            AdminClient client = new AdminClient(file, failures -> {}, noTimeToRetry, new Output());
 
             assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                     .isInstanceOf(AdminException.class);
@@ -120,12 +142,23 @@ class AdminClientTest {
         }
     }
 
-    private static void closeOneConnection(InetAddress address, int port) {
+    private static ServerSocketFactory tlsServer(Credential credential) throws Exception {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry("server", credential.key(), new char[0], new Certificate[] {credential.certificate()});
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store, new char[0]);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), null, null);
+        return tls.getServerSocketFactory();
+    }
+
+    private static void closeOneConnection(ServerSocketFactory factory, InetAddress address, int port) {
         try {
-            ServerSocket server = new ServerSocket(port, 1, address);
+            ServerSocket server = factory.createServerSocket(port, 1, address);
             new Thread(() -> {
-                        try (server;
-                                Socket connection = server.accept()) {
+                        try (Socket connection = server.accept()) {
+                            server.close(); // The next server needs the port as soon as the connection closes.
                             connection.getInputStream().read();
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
