@@ -86,6 +86,13 @@ class RenewalScheduleTest(unittest.TestCase):
         self.assertGreater(len([remaining for remaining in delays if 0 < remaining < 20]), 5)
         self.assertGreater(len({delay for remaining, delay in delays.items() if remaining < 0}), 5, "jitter")
 
+    def test_a_refusal_after_a_renewal_is_attributed_to_a_lagging_gateway_only_briefly(self):
+        self.assertFalse(self.schedule.is_gateway_lag_plausible())
+        for pause, is_plausible in ((0, True), (19, True), (1, False)):
+            self.elapse(pause)
+            self.schedule.record_refusal()
+            self.assertIs(is_plausible, self.schedule.is_gateway_lag_plausible())
+
     def test_calls_and_refusals_cannot_cause_a_flood_of_renewals(self):
         for is_transient, pause in ((True, 1), (False, 30)):
             self.schedule.record_failure(is_transient)

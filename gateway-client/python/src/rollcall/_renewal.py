@@ -76,6 +76,10 @@ class Renewal:
         with self._changed:
             has_ended = self._changed.wait_for(lambda: self.closed.is_set() or not self._schedule.is_due(), timeout)
             failure = self._failure or (None if has_ended else _timed_out())
+            may_lag = refusal.code != "UNAUTHENTICATED" and self._schedule.is_gateway_lag_plausible()
+        if failure is None and may_lag:
+            message = f"{refusal}; the certificate was just renewed, so this gateway may be out of date"
+            return GatewayError(message, refusal.code, is_transient=True)
         if failure is None:
             return refusal
         # The node port refuses a certificate from a retired CA without checking whether it is also revoked.

@@ -10,6 +10,9 @@ _MIN_RETRY_DELAY = 1.0
 _MIN_RETRIES_BEFORE_EXPIRY = 4
 # A refusal that new credentials do not fix causes a renewal only this often, in seconds.
 _MIN_REFUSAL_INTERVAL = 30.0
+# Exceeds the time for which a load balancer keeps using a gateway that has lost etcd. It is shorter than the interval
+# above, so that a lasting refusal is reported.
+_MAX_GATEWAY_LAG = 20.0
 
 
 class RenewalSchedule:
@@ -59,6 +62,14 @@ class RenewalSchedule:
         if self._monotonic() - self._refused_at >= _MIN_REFUSAL_INTERVAL:
             self._refused_at = self._monotonic()
             self._schedule(0.0)
+
+    def is_gateway_lag_plausible(self) -> bool:
+        """Returns whether a refusal has recently caused a renewal.
+
+        If that renewal has succeeded, a gateway that still refuses the certificate has probably lost etcd, and does not
+        know the key or the namespace yet.
+        """
+        return self._monotonic() - self._refused_at < _MAX_GATEWAY_LAG
 
     def _schedule(self, delay: float) -> None:
         self._due_at, self._due_at_monotonic = self._wall_clock() + delay, self._monotonic() + delay

@@ -333,6 +333,28 @@ class ClusterEnrollmentIT {
         }
     }
 
+    @Test
+    @Tag("e2e")
+    void aGatewayThatHasJustLostEtcd_doesNotClaimThatANewKeyIsUnknown() throws Exception {
+        int port = SharedEtcd.get().addresses().get(0).port();
+        try (EnrollingGateway admin = first();
+                Relay etcd = new Relay(port);
+                InProcessGateway standby = further("b", admin, etcd.target()).start()) {
+            String namespace = admin.newNamespace();
+            EnrollmentClient key = new EnrollmentClient(namespace);
+            standby.clock().freeze(); // The gateway never becomes stale.
+            assertThat(key.renew(standby, "node/1").error()).isEqualTo("not_enrolled");
+
+            etcd.redirect(1);
+            key.enroll(admin.gateway(), admin.token(namespace, 1));
+            String error = key.renew(standby, "node/1").error();
+            etcd.redirect(port);
+
+            assertThat(error).isEqualTo("unavailable");
+            await().until(() -> key.renew(standby, "node/1").status() == 200);
+        }
+    }
+
     private static List<EnrollmentClient> keys(String namespace, int count) {
         return Stream.generate(() -> new EnrollmentClient(namespace))
                 .limit(count)

@@ -3,6 +3,7 @@ package io.rollcall.client.internal.enrollment;
 import io.grpc.CallCredentials;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
@@ -54,6 +55,13 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
         }
         if (isRenewing) {
             return Optional.of(new ConnectionFault(refusal + "; renewing them", true));
+        }
+        boolean isAlert = failure.getStatus().getCode() != Status.Code.UNAUTHENTICATED;
+        if (isValid && isAlert && !ConnectionFault.provesRevocation(failure) && renewer.isGatewayLagPlausible()) {
+            return tls.fault(target, failure)
+                    .map(fault -> new ConnectionFault(
+                            fault.message() + "; the certificate was just renewed, so this gateway may be out of date",
+                            true));
         }
         return isValid
                 ? tls.fault(target, failure)

@@ -37,6 +37,9 @@ public final class Renewer implements Renewal {
     /** Once the credentials have expired, the node's lease is running out, so the retries are more frequent. */
     private static final Duration MAX_RETRY_DELAY_AFTER_EXPIRY = Duration.ofSeconds(10);
 
+    /** Exceeds the time for which a load balancer keeps using a gateway that has lost etcd. */
+    private static final Duration MAX_GATEWAY_LAG = Duration.ofSeconds(20);
+
     private final Supplier<EnrollmentState> directory;
     private final BooleanSupplier isWritable;
     private final Consumer<List<String>> renewal;
@@ -58,6 +61,8 @@ public final class Renewer implements Renewal {
     private @Nullable CompletableFuture<@Nullable Void> requested;
     /** Until this time, further refusals request no renewal. */
     private long ignoreRefusalsUntil;
+    /** The end of {@link #isGatewayLagPlausible}. It precedes the next renewal, so a lasting refusal is reported. */
+    private long assumeLagUntil;
 
     Renewer(
             Supplier<EnrollmentState> directory,
@@ -76,6 +81,7 @@ public final class Renewer implements Renewal {
         this.state = directory.get();
         this.dueAt = monotonic(state.renewAt());
         this.ignoreRefusalsUntil = scheduler.nanoTime();
+        this.assumeLagUntil = ignoreRefusalsUntil;
     }
 
     /**
@@ -226,11 +232,20 @@ public final class Renewer implements Renewal {
         if (scheduler.nanoTime() - ignoreRefusalsUntil < 0 || !isWritable.getAsBoolean()) {
             return false;
         }
-        ignoreRefusalsUntil = scheduler.nanoTime()
-                + clamp(margin().dividedBy(4), MAX_RETRY_DELAY).toNanos();
+        long interval = clamp(margin().dividedBy(4), MAX_RETRY_DELAY).toNanos();
+        ignoreRefusalsUntil = scheduler.nanoTime() + interval;
+        assumeLagUntil = scheduler.nanoTime() + Math.min(interval / 2, MAX_GATEWAY_LAG.toNanos());
         requested = new CompletableFuture<>();
         scheduler.schedule(Duration.ZERO, this::poll);
         return true;
+    }
+
+    /**
+     * Returns whether a refusal has recently caused a renewal. If that renewal has succeeded, a gateway that still
+     * refuses the certificate has probably lost etcd, and does not know the key or the namespace yet.
+     */
+    synchronized boolean isGatewayLagPlausible() {
+        return scheduler.nanoTime() - assumeLagUntil < 0;
     }
 
     /** Returns a future that completes when no renewal that {@link #onRefused} has requested is in progress. */

@@ -174,6 +174,19 @@ class RenewerTest {
     }
 
     @Test
+    void aRefusalAfterARenewal_isAttributedToALaggingGateway_onlyBriefly() {
+        Renewer renewer = start();
+        assertThat(renewer.isGatewayLagPlausible()).isFalse();
+        renewer.onRefused(stored);
+        runUntil(1);
+        assertThat(renewer.isGatewayLagPlausible()).isTrue();
+
+        runUntil(20);
+        assertThat(renewer.onRefused(stored)).isFalse();
+        assertThat(renewer.isGatewayLagPlausible()).isFalse();
+    }
+
+    @Test
     void atTheStart_onlyInvalidCredentialsAreRenewed_andOnlyARefusalIsThrown() {
         wallClockStep = 2000;
         start().close();

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles each request on the enrollment port: verifies its proof, determines the identity, and issues credentials.
- * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2) or the
- * renewal {@linkplain ManagedNamespace#storesRenewalsOf must be stored}. Thread-safe.
+ * The renewal of a known key reads only memory, so it works while the store is down, unless the gateway is behind (R2)
+ * or the renewal {@linkplain ManagedNamespace#storesRenewalsOf must be stored}. Thread-safe.
  */
 public record Enroller(
         EnrollmentState state,
@@ -152,13 +152,22 @@ public record Enroller(
 
     private record Proven(ManagedNamespace namespace, EnrolledIdentity identity) {}
 
-    private Proven renew(String name, IdentityName claimed, Attempt attempt) throws EnrollmentRefusedException {
+    private Proven renew(String name, IdentityName claimed, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
         Optional<ManagedNamespace> namespace = state.namespaces().find(name);
-        Optional<EnrolledIdentity> identity = namespace
-                .flatMap(found -> state.identities().find(found.ref(), claimed))
-                .filter(found -> found.key().equals(attempt.key()));
+        Optional<EnrolledIdentity> identity = findIdentity(namespace, claimed, attempt);
         if (identity.isEmpty()) {
             requireCurrentState();
+            if (limits.mayLookUp()) {
+                // The key may have just enrolled elsewhere, and a gateway notices only after seconds that it lost etcd.
+                namespace = state.namespaces().findLatest(name);
+                if (namespace.isPresent()) {
+                    state.identities().findLatest(namespace.get().ref(), claimed);
+                }
+                identity = findIdentity(namespace, claimed, attempt);
+            }
+        }
+        if (identity.isEmpty()) {
             Optional<EnrolledKey> known =
                     namespace.flatMap(found -> state.identities().findCachedKey(found.ref(), attempt.key()));
             if (known.isPresent()) {
@@ -179,6 +188,13 @@ public record Enroller(
                     claimed + " is a pod, and needs its service account token to renew");
         }
         return new Proven(namespace.get(), identity.get());
+    }
+
+    private Optional<EnrolledIdentity> findIdentity(
+            Optional<ManagedNamespace> namespace, IdentityName claimed, Attempt attempt) {
+        return namespace
+                .flatMap(found -> state.identities().find(found.ref(), claimed))
+                .filter(found -> found.key().equals(attempt.key()));
     }
 
     private Proven join(String name, JoinProof proof, Attempt attempt) throws IOException, EnrollmentRefusedException {
