@@ -1,8 +1,5 @@
 package io.rollcall.systemtests.harness;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.testing.TestPorts;
 import java.io.File;
@@ -12,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,7 +18,6 @@ import java.util.stream.Stream;
  * Debian's HAProxy package.
  */
 public final class HaProxy implements AutoCloseable {
-    private static final Path DOCUMENT = Checkout.path("docs/guides/gateway-clusters.md");
     private static final Pattern CONFIGURATION =
             Pattern.compile("^```haproxy\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 
@@ -68,6 +63,15 @@ public final class HaProxy implements AutoCloseable {
                 Stream.concat(wrapper.stream(), command).toList(), Map.of("LD_LIBRARY_PATH", libraries()));
     }
 
+    /** Returns the HAProxy configurations on a page in docs/guides. */
+    public static List<String> blocks(String guide) {
+        return CONFIGURATION
+                .matcher(GuideText.page(guide))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
     /** Returns the lines that HAProxy has printed, which include the results of health checks. */
     public List<String> log() {
         return process.lines();
@@ -80,8 +84,6 @@ public final class HaProxy implements AutoCloseable {
 
     /** Returns the HAProxy configuration from the guide, changed to use this test's addresses and file paths. */
     private String configuration(List<RunningGateway> gateways, String source) throws IOException {
-        Matcher documented = CONFIGURATION.matcher(Files.readString(DOCUMENT));
-        assertThat(documented.find()).isTrue();
         String servers = gateways.stream()
                 .map(gateway -> "    server gateway-%d ipv4@%s port %d source %s verifyhost localhost\n"
                         .formatted(
@@ -90,8 +92,8 @@ public final class HaProxy implements AutoCloseable {
                                 URI.create(gateway.consoleUrl()).getPort(),
                                 source))
                 .collect(Collectors.joining());
-        return documented
-                .group(1)
+        return blocks("gateway-clusters.md")
+                .get(0)
                 .replace("bind :8090", "bind 127.0.0.1:" + port)
                 .replaceFirst("(?m)(^ +server .*\n)+", servers)
                 .replace(
