@@ -1,9 +1,7 @@
 package io.rollcall.cli;
 
-import io.rollcall.net.BadAddressException;
 import io.rollcall.net.HostPort;
-import io.rollcall.net.Network;
-import io.rollcall.net.Route;
+import io.rollcall.net.ProxyRule;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.PasswordAuthentication;
@@ -11,16 +9,8 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,16 +18,12 @@ import org.jspecify.annotations.Nullable;
  * curl's {@code HTTPS_PROXY}, {@code NO_PROXY} and {@code no_proxy=*}.
  */
 final class ProxyVariables extends ProxySelector {
-    private static final Pattern URL =
-            Pattern.compile("http://((?<user>[^:@/]*):?(?<password>[^@/]*)@)?(?<address>[^@/]+)/?");
-    private static final int DEFAULT_PORT = 443;
+    private static final int HTTPS_PORT = 443;
 
-    private final HostPort proxy;
-    private final List<String> exclusions;
+    private final ProxyRule rule;
 
-    private ProxyVariables(HostPort proxy, String exclusions) {
-        this.proxy = proxy;
-        this.exclusions = List.of(exclusions.strip().toLowerCase(Locale.ROOT).split("[,\\s]+"));
+    private ProxyVariables(ProxyRule rule) {
+        this.rule = rule;
     }
 
     /**
@@ -46,35 +32,14 @@ final class ProxyVariables extends ProxySelector {
      * @throws IllegalArgumentException if the proxy's URL is invalid
      */
     static void install(Map<String, String> environment) {
-        String text = first(environment, "grpc_proxy", "https_proxy", "HTTPS_PROXY", "http_proxy");
-        if (text.isEmpty()) {
-            return;
-        }
-        Matcher url = URL.matcher(text);
-        if (!url.matches()) { // The message omits the URL, which may contain a password.
-            throw new IllegalArgumentException("expected: http://[USER:PASSWORD@]HOST:PORT");
-        }
-        setDefault(new ProxyVariables(
-                HostPort.parse(url.group("address"), DEFAULT_PORT),
-                first(environment, "no_grpc_proxy", "no_proxy", "NO_PROXY")));
-        if (url.group("user") != null) {
-            authenticate(new PasswordAuthentication(
-                    decode(url.group("user")), decode(url.group("password")).toCharArray()));
-        }
-    }
-
-    private static String first(Map<String, String> environment, String... names) {
-        return Stream.of(names)
-                .map(environment::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse("");
-    }
-
-    /** A plus sign stands for a space only in a form, and a percent sign that starts no escape stands for itself. */
-    private static String decode(String text) {
-        return URLDecoder.decode(
-                text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
+        ProxyRule.read(
+                        environment,
+                        List.of("grpc_proxy", "https_proxy", "HTTPS_PROXY", "http_proxy"),
+                        List.of("no_grpc_proxy", "no_proxy", "NO_PROXY"))
+                .ifPresent(rule -> {
+                    setDefault(new ProxyVariables(rule));
+                    rule.credentials().ifPresent(ProxyVariables::authenticate);
+                });
     }
 
     private static void authenticate(PasswordAuthentication credentials) {
@@ -93,20 +58,8 @@ final class ProxyVariables extends ProxySelector {
         if (!"https".equalsIgnoreCase(uri.getScheme())) {
             return List.of(Proxy.NO_PROXY);
         }
-        HostPort server = HostPort.parse(uri.getRawAuthority(), DEFAULT_PORT);
-        boolean isExcluded = exclusions.equals(List.of("*"))
-                || exclusions.stream().anyMatch(entry -> excludes(entry, server.host()));
-        return List.of(isExcluded ? Proxy.NO_PROXY : new Route(server, Optional.of(proxy)).toProxy());
-    }
-
-    private static boolean excludes(String entry, String host) {
-        try {
-            return entry.contains("/")
-                    ? Network.parse(entry).contains(Network.parse(host).baseAddress())
-                    : !entry.isEmpty() && host.toLowerCase(Locale.ROOT).endsWith(entry);
-        } catch (BadAddressException notAnIpAddress) {
-            return false;
-        }
+        return List.of(
+                rule.route(HostPort.parse(uri.getRawAuthority(), HTTPS_PORT)).toProxy());
     }
 
     @Override

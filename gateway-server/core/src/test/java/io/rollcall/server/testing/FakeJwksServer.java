@@ -12,6 +12,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
@@ -26,6 +28,7 @@ public final class FakeJwksServer implements AutoCloseable {
     private final HttpsServer server;
     private volatile Response response = new Response(503, new byte[0]);
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final Set<String> headerNames = ConcurrentHashMap.newKeySet();
     private final AtomicInteger completedFetches = new AtomicInteger();
 
     /**
@@ -60,6 +63,7 @@ public final class FakeJwksServer implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         requests.add(
                 exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization"));
+        headerNames.addAll(exchange.getRequestHeaders().keySet());
         Response current = response;
         try (exchange) {
             exchange.sendResponseHeaders(current.status, current.content.length == 0 ? -1 : current.content.length);
@@ -71,6 +75,11 @@ public final class FakeJwksServer implements AutoCloseable {
     /** Returns the path and the Authorization header of each request so far. */
     public List<String> requests() {
         return List.copyOf(requests);
+    }
+
+    /** Returns the names of all request headers so far, in which only the first letter is uppercase. */
+    public Set<String> headerNames() {
+        return Set.copyOf(headerNames);
     }
 
     public String url() {

@@ -1,17 +1,15 @@
 package io.rollcall.server.access.https;
 
+import io.rollcall.net.HostPort;
 import io.rollcall.tls.ServerTrust;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.ProxySelector;
-import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,6 +20,7 @@ import org.eclipse.jetty.client.ContentResponse;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpProxy;
 import org.eclipse.jetty.client.HttpResponseException;
+import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
 import org.eclipse.jetty.http.HttpHeader;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * sends, a request ends at its timeout, after 256 KiB of the response, or when the calling thread is interrupted (I4).
  * Only the lookup of the host name precedes that, and is bounded by the system's resolver.
  *
- * <p>Requests are rare, so no connection or thread outlives one. They follow the JVM's proxy settings, and follow no
+ * <p>Requests are rare, so no connection or thread outlives one. They use the {@link OutboundProxy}, and follow no
  * redirects. Thread-safe.
  *
  * @param trustSetting the name of the setting that specifies the server's CA, for error messages
@@ -73,10 +72,21 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
      *
      * @throws IOException if no complete response arrives; the message is suitable for operators
      */
-    @SuppressWarnings("try") // An InterruptedException from close() is handled below.
     public Response send(URL address, Map<String, String> headers, @Nullable String body) throws IOException {
+        return send(address, headers, body, OutboundProxy.OF_THIS_PROCESS);
+    }
+
+    @SuppressWarnings("try") // An InterruptedException from close() is handled below.
+    Response send(URL address, Map<String, String> headers, @Nullable String body, OutboundProxy proxies)
+            throws IOException {
+        String via = "";
         try (HttpClient client = new HttpClient()) {
-            start(client, address.toURI());
+            Optional<HostPort> proxy = proxies.select(address.toURI());
+            if (proxy.isPresent()) {
+                via = " (through the proxy " + proxy.get() + ")";
+                useProxy(client, proxy.get(), proxies.authorization());
+            }
+            start(client);
             Request request = client.newRequest(address.toURI()).headers(fields -> headers.forEach(fields::put));
             if (body != null) {
                 request.method(HttpMethod.POST).body(new BytesRequestContent(body.getBytes(StandardCharsets.UTF_8)));
@@ -92,13 +102,24 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("canceled");
         } catch (TimeoutException e) {
-            throw new IOException("timed out after " + timeout.toSeconds() + " s", e);
+            throw new IOException("timed out after " + timeout.toSeconds() + " s" + via, e);
         } catch (Exception e) {
-            throw explain(e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e);
+            IOException failure = explain(e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e);
+            throw via.isEmpty() ? failure : new IOException(failure.getMessage() + via, failure);
         }
     }
 
-    private void start(HttpClient client, URI address) throws Exception {
+    private static void useProxy(HttpClient client, HostPort proxy, Optional<String> authorization) {
+        client.getProxyConfiguration().addProxy(new HttpProxy(proxy.host(), proxy.port()));
+        // Only the request that opens the tunnel may carry the password, because the server reads all others.
+        authorization.ifPresent(value -> client.getRequestListeners().addBeginListener(request -> {
+            if (HttpMethod.CONNECT.is(request.getMethod())) {
+                request.headers(fields -> fields.put(HttpHeader.PROXY_AUTHORIZATION, value));
+            }
+        }));
+    }
+
+    private void start(HttpClient client) throws Exception {
         SslContextFactory.Client tls = new SslContextFactory.Client();
         tls.setSslContext(trust.sslContext());
         client.setSslContextFactory(tls);
@@ -106,19 +127,22 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
         client.setSocketAddressResolver(new SocketAddressResolver.Sync());
         client.setMaxResponseHeadersSize(MAX_HEADER_BYTES);
         client.setFollowRedirects(false);
-        Proxy proxy = ProxySelector.getDefault().select(address).get(0);
-        if (proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress via) {
-            client.getProxyConfiguration().addProxy(new HttpProxy(via.getHostString(), via.getPort()));
-        }
         client.start();
         client.getContentDecoderFactories().clear();
-        // This handler fails on status 401 without a challenge, which OIDC providers send.
+        // These handlers fail on status 401 or 407 without a challenge. OIDC providers send the former.
         client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
+        client.getProtocolHandlers().remove(ProxyAuthenticationProtocolHandler.NAME);
     }
 
     private IOException explain(Throwable failure) {
         if (failure instanceof SSLException refused) {
             return trust.explain(refused, trustSetting);
+        }
+        if (failure instanceof HttpResponseException refused
+                && HttpMethod.CONNECT.is(refused.getResponse().getRequest().getMethod())
+                && refused.getResponse().getStatus() > 0) {
+            return new IOException(
+                    "no tunnel was opened: HTTP status " + refused.getResponse().getStatus(), failure);
         }
         // For a broken response, Jetty's message is missing, or is a dump of the connection's state.
         boolean isInvalid = failure.getMessage() == null

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.rollcall.net.HostPort;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,16 +19,20 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests requests against a real HTTP server. */
@@ -156,16 +161,52 @@ class BoundedHttpClientTest {
         }
     }
 
-    @Test
-    void theProxyOfTheJvm_isUsed() throws Exception {
-        endpoint("/keys", responding(200, bytes(KEYS)));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            https_proxy=http://a:1                                   | login.example          | a:1
+            HTTPS_PROXY=http://a:1                                   | 10.0.0.1:8443          | a:1
+            https_proxy=http://a:1 NO_PROXY=.example                 | login.example          |
+            https_proxy=http://a:1 no_proxy=10.0.0.0/8               | 10.0.0.1               |
+            https_proxy=http://a:1                                   | localhost              |
+            https_proxy=http://a:1                                   | 127.0.0.2              |
+            https_proxy=http://a:1                                   | [0:0::1]:8443          |
+            https_proxy=http://a:1 KUBERNETES_SERVICE_HOST=10.96.0.1 | 10.96.0.1:443          |
+            https_proxy=http://a:1 KUBERNETES_SERVICE_HOST=fd00::1   | [fd00:0::1]            |
+            https_proxy=http://a:1 KUBERNETES_SERVICE_HOST=10.96.0.1 | kubernetes.default.svc |
+            https_proxy=http://a:1 KUBERNETES_SERVICE_HOST=10.96.0.1 | kubernetes.example     | a:1
+            http_proxy=http://a:1 grpc_proxy=http://a:1              | login.example          | jvm:2
+            https_proxy=socks5://a:1                                 | login.example          | jvm:2
+            KUBERNETES_SERVICE_HOST=10.96.0.1                        | 10.96.0.1              |
+            """)
+    void theProxy_comesFromTheVariablesOrTheJvm_exceptForLocalServers(String variables, String host, String proxy) {
+        OutboundProxy proxies = new OutboundProxy(Stream.of(variables.split(" "))
+                .map(it -> it.split("=", 2))
+                .collect(Collectors.toMap(it -> it[0], it -> it[1])));
         ProxySelector original = ProxySelector.getDefault();
-        ProxySelector.setDefault(ProxySelector.of(server.getAddress()));
+        ProxySelector.setDefault(ProxySelector.of(InetSocketAddress.createUnresolved("jvm", 2)));
         try {
-            assertThat(client.get(URI.create("http://issuer.invalid/keys").toURL(), Map.of()))
-                    .isEqualTo(KEYS);
+            assertThat(proxies.select(URI.create("https://" + host + "/keys")).map(HostPort::toString))
+                    .isEqualTo(Optional.ofNullable(proxy));
         } finally {
             ProxySelector.setDefault(original);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {403, 407, 502})
+    void aRefusedTunnel_isReportedWithTheProxy_butWithoutItsPassword(int status) throws Exception {
+        try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "localhost:" + proxy.getLocalPort();
+            OutboundProxy proxies = new OutboundProxy(Map.of("https_proxy", "http://ana:sesame@" + address));
+            URL keys = URI.create("https://issuer.invalid/keys").toURL();
+            Future<?> request = handlers.submit(() -> client.send(keys, Map.of(), null, proxies));
+            try (Socket connection = proxy.accept()) {
+                assertThat(connection.getInputStream().read()).isEqualTo('C');
+                connection.getOutputStream().write(bytes("HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n"));
+                assertThatThrownBy(request::get)
+                        .cause()
+                        .hasMessage("no tunnel was opened: HTTP status %d (through the proxy %s)", status, address);
+            }
         }
     }
 

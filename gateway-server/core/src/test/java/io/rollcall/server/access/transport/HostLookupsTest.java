@@ -10,7 +10,12 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.rollcall.net.HostPort;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.logging.SimpleFormatter;
@@ -21,6 +26,29 @@ import org.slf4j.LoggerFactory;
 class HostLookupsTest {
     /** The resolver refuses this name without a DNS query, because a label has at most 63 characters. */
     private static final String UNRESOLVABLE = "x".repeat(64) + ".invalid";
+
+    @Test
+    void aChannelToAnotherGateway_ignoresTheProxyOfTheJvm() throws IOException {
+        ProxySelector original = ProxySelector.getDefault();
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            // The listener is both the proxy and the server. The first bytes show which of them gRPC has addressed.
+            ProxySelector.setDefault(ProxySelector.of((InetSocketAddress) listener.getLocalSocketAddress()));
+            listener.setSoTimeout(30_000);
+            ManagedChannel channel = HostChannels.builder(new HostPort("127.0.0.1", listener.getLocalPort()))
+                    .usePlaintext()
+                    .build();
+            channel.getState(true);
+            try (Socket connection = listener.accept()) {
+                assertThat(connection.getInputStream().readNBytes(7))
+                        .asString(StandardCharsets.UTF_8)
+                        .isEqualTo("PRI * H");
+            } finally {
+                channel.shutdownNow();
+            }
+        } finally {
+            ProxySelector.setDefault(original);
+        }
+    }
 
     @Test
     void failedLookups_areLoggedOncePerChangeOfState_withoutAStackTrace() throws UnknownHostException {
