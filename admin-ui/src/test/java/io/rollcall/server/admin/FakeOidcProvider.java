@@ -63,6 +63,7 @@ public final class FakeOidcProvider implements AutoCloseable {
     private final List<String> idTokens = new CopyOnWriteArrayList<>();
     public volatile List<String> groups = List.of();
     volatile UnaryOperator<JWTClaimsSet.Builder> claims = UnaryOperator.identity();
+    volatile String secret = SECRET;
     volatile RSAKey signingKey = KEY;
     volatile Map<String, Object> userInfo = Map.of("sub", "4711");
 
@@ -129,7 +130,7 @@ public final class FakeOidcProvider implements AutoCloseable {
                 address(),
                 trust,
                 CLIENT,
-                SECRET,
+                () -> SECRET,
                 List.of("profile", "groups"),
                 "groups",
                 new GroupRoles(
@@ -212,9 +213,9 @@ public final class FakeOidcProvider implements AutoCloseable {
      */
     private boolean hasClientCredentials(HttpExchange exchange, Map<String, List<String>> body) {
         if (expectsSecretInBody) {
-            return CLIENT.equals(parameter(body, "client_id")) && SECRET.equals(parameter(body, "client_secret"));
+            return CLIENT.equals(parameter(body, "client_id")) && secret.equals(parameter(body, "client_secret"));
         }
-        String expected = CLIENT + ":" + java.net.URLEncoder.encode(SECRET, StandardCharsets.UTF_8);
+        String expected = CLIENT + ":" + java.net.URLEncoder.encode(secret, StandardCharsets.UTF_8);
         return ("Basic " + Base64.getEncoder().encodeToString(expected.getBytes(StandardCharsets.UTF_8)))
                 .equals(exchange.getRequestHeaders().getFirst("Authorization"));
     }

@@ -18,7 +18,8 @@ public record Groups(List<String> names, String diagnosis) {
     private static final int MAX_LOGGED_NAME_LENGTH = 100;
 
     /**
-     * Reads the groups from a claim, whose value is a list of strings or a single string.
+     * Reads the groups from a claim, whose value is a list of strings, a single string, or an object whose keys are
+     * the groups.
      *
      * @param claim the claim's name, or the dot-separated path of a nested claim, such as {@code realm_access.roles}
      */
@@ -27,7 +28,7 @@ public record Groups(List<String> names, String diagnosis) {
         if (value == null) {
             return new Groups(List.of(), describeMissing(claims, claim));
         }
-        List<?> values = value instanceof List<?> list ? list : List.of(value);
+        List<?> values = elements(value);
         List<String> names = values.stream()
                 .filter(String.class::isInstance)
                 .map(String.class::cast)
@@ -35,8 +36,25 @@ public record Groups(List<String> names, String diagnosis) {
         if (!names.isEmpty()) {
             return new Groups(names, "no rule in oidc-roles matches the user's groups: " + forLog(names));
         }
-        String problem = values.isEmpty() ? "is empty" : "is not a string or a list of strings";
+        String problem = value.equals(List.of()) || value.equals(Map.of())
+                ? "is empty"
+                : "is not a string, a list of strings, or an object that maps groups to true or to objects";
         return new Groups(names, "the claim '" + claim + "' " + problem);
+    }
+
+    /**
+     * Zitadel maps each role to an object that lists the organizations that have granted it. A key with a value such
+     * as {@code false} or an empty object does not state a membership, so it must not grant a role.
+     */
+    private static List<?> elements(Object value) {
+        if (value instanceof Map<?, ?> object) {
+            return object.entrySet().stream()
+                    .filter(entry -> Boolean.TRUE.equals(entry.getValue())
+                            || (entry.getValue() instanceof Map<?, ?> details && !details.isEmpty()))
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+        return value instanceof List<?> list ? list : List.of(value);
     }
 
     /**

@@ -4,12 +4,12 @@ import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.Problems;
-import io.rollcall.server.base.system.SmallFile;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Reads the {@code oidc-*} settings, which configure the OIDC provider for console sign-in. */
 public final class OidcConfigReader {
@@ -44,9 +44,9 @@ public final class OidcConfigReader {
         }
     }
 
-    private static String secret(GatewayConfig config) throws IOException {
+    private static Supplier<String> secret(GatewayConfig config) throws IOException {
         Optional<Path> file = config.get(Setting.OIDC_CLIENT_SECRET_FILE);
-        return file.isPresent() ? SmallFile.secret(Setting.OIDC_CLIENT_SECRET_FILE.name(), file.get()) : "";
+        return file.isPresent() ? new ClientSecretFile(file.get()) : () -> "";
     }
 
     private static ServerTrust trust(URI issuer, Optional<Path> caFile) {

@@ -95,11 +95,12 @@ final class OidcProvider {
      * is therefore repeated with the other method, which is used from then on if it works.
      */
     OIDCTokens exchange(AuthorizationCodeGrant grant) throws IOException, ParseException, OidcSignInException {
+        String secret = settings.clientSecret().get();
         boolean inBody = postsSecret;
-        HTTPResponse response = send(tokenRequest(grant, inBody).build().toHTTPRequest());
-        if (refusesClient(response) && !settings.clientSecret().isEmpty() && allowsSecret(!inBody)) {
+        HTTPResponse response = send(tokenRequest(grant, secret, inBody).build().toHTTPRequest());
+        if (refusesClient(response) && !secret.isEmpty() && allowsSecret(!inBody)) {
             inBody = !inBody;
-            response = send(tokenRequest(grant, inBody).build().toHTTPRequest());
+            response = send(tokenRequest(grant, secret, inBody).build().toHTTPRequest());
         }
         if (!response.indicatesSuccess()) {
             ErrorObject error = TokenErrorResponse.parse(response).getErrorObject();
@@ -114,12 +115,12 @@ final class OidcProvider {
         return tokens;
     }
 
-    private TokenRequest.Builder tokenRequest(AuthorizationCodeGrant grant, boolean inBody) {
+    private TokenRequest.Builder tokenRequest(AuthorizationCodeGrant grant, String clientSecret, boolean inBody) {
         URI endpoint = metadata.getTokenEndpointURI();
-        if (settings.clientSecret().isEmpty()) {
+        if (clientSecret.isEmpty()) {
             return new TokenRequest.Builder(endpoint, clientId, grant);
         }
-        Secret secret = new Secret(settings.clientSecret());
+        Secret secret = new Secret(clientSecret);
         return new TokenRequest.Builder(
                 endpoint,
                 inBody ? new ClientSecretPost(clientId, secret) : new ClientSecretBasic(clientId, secret),

@@ -4,6 +4,7 @@ import io.rollcall.server.base.system.Secrets;
 import io.rollcall.tls.ServerTrust;
 import java.net.URI;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The settings for signing in through an OIDC provider.
@@ -11,7 +12,7 @@ import java.util.List;
  * @param issuer the provider's issuer URL, which is used for discovery
  * @param trust the CAs that are trusted for the provider's server certificate
  * @param clientId the console's client ID at the provider
- * @param clientSecret the client secret, or empty for a public client that relies only on PKCE
+ * @param clientSecret supplies the current client secret, which is empty for a public client that relies only on PKCE
  * @param scopes the scopes to request in addition to {@code openid}
  * @param groupsClaim the name or dot-separated path of the claim that lists a user's groups
  */
@@ -19,7 +20,7 @@ public record OidcSettings(
         URI issuer,
         ServerTrust trust,
         String clientId,
-        String clientSecret,
+        Supplier<String> clientSecret,
         List<String> scopes,
         String groupsClaim,
         GroupRoles roles) {

@@ -19,6 +19,8 @@ class GroupsTest {
             groups                        | {"groups": ["ops, EMEA"]}
             groups                        | {"groups": "ops, EMEA"}
             groups                        | {"groups": [null, 7, "ops, EMEA"]}
+            groups                        | {"groups": {"ops, EMEA": true, "a": false, "b": null, "c": {}, "d": "no"}}
+            urn:zitadel:iam:org:project:roles | {"urn:zitadel:iam:org:project:roles": {"ops, EMEA": {"17": "a.org"}}}
             realm_access.roles            | {"realm_access": {"roles": ["ops, EMEA"]}}
             resource_access.my.app.roles  | {"resource_access": {"my": {}, "my.app": {"roles": ["ops, EMEA"]}}}
             https://example.org/roles     | {"https://example.org/roles": ["ops, EMEA"]}
@@ -31,7 +33,8 @@ class GroupsTest {
     @CsvSource(delimiter = '|', textBlock = """
             {"sub": "1", "roles": []}            | and oidc-scopes (received claims: "roles", "sub")
             {"groups": []}                       | is empty
-            {"groups": {"ops": true}}            | is not a string or a list of strings
+            {"groups": {}}                       | is empty
+            {"groups": {"roles": ["ops"]}}       | is not a string, a list of strings, or an object
             {"_claim_names": {"groups": "src1"}} | the user has too many groups
             {"groups": ["ops\\nWARN forged"]}     | groups: "ops?WARN forged"
             """)

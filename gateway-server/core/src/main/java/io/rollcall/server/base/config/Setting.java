@@ -380,8 +380,8 @@ public final class Setting<T> {
     /** The value is empty if the console is a public OAuth client, which has no secret. */
     public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET_FILE = optionalPath(
             "oidc-client-secret-file",
-            "File with the console's OIDC client secret. If not set, the console is a public client and relies only on"
-                    + " PKCE.");
+            "File with the console's OIDC client secret, which is read at each sign-in. If not set, the console is a"
+                    + " public client and relies only on PKCE.");
     /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
     public static final Setting<Optional<Path>> OIDC_CA = optionalPath(
             "oidc-ca", "PEM file with the CAs that verify the OIDC provider. Defaults to the JVM's trust store.");
