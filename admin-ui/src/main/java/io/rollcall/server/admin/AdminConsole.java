@@ -86,6 +86,7 @@ import io.rollcall.server.admin.signin.OidcSignInPage;
 import io.rollcall.server.admin.signin.Sessions;
 import io.rollcall.server.admin.signin.SignInLimiter;
 import io.rollcall.server.admin.signin.SignInPage;
+import io.rollcall.server.admin.view.ConsoleAddress;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -104,6 +105,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -225,6 +227,7 @@ public final class AdminConsole implements AutoCloseable {
                     () -> facades.forRoles(RoleBindings.NONE).gateway().address())));
 
             SecurityHeaders.register(config.routes);
+            Pages.markRefreshes(config.routes);
             MalformedRequests.register(config.routes);
             new StaleStateFilter(freshness, pages, endpoints).register(config.routes);
             new AuthFilter(sessions, tokenAuthenticator, facades, audit, origin, pathsWithoutSession(endpoints))
@@ -334,12 +337,20 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Returns the {@code host:port} at which browsers reach the console, which may be that of a proxy.
+     * Returns the address at which browsers reach the console. A proxy at {@code console-url} may have a certificate of
+     * its own, unless nodes connect to the same port, which requires that the proxy passes TLS through.
      *
-     * @param publicHost the host at which clients reach the gateway
+     * @param nodes the address at which nodes reach the gateway
+     * @param hasConsoleCertificate tests whether clients of a host receive {@code console-certificate}
      */
-    String externalAddress(String publicHost) {
-        return settings.get(Setting.CONSOLE_URL).map(URI::getAuthority).orElse(HostPort.text(publicHost, port()));
+    ConsoleAddress externalAddress(HostPort nodes, Predicate<String> hasConsoleCertificate) {
+        Optional<String> proxy = settings.get(Setting.CONSOLE_URL).map(URI::getAuthority);
+        boolean reachesGateway = proxy.isEmpty()
+                || nodes.toString().equalsIgnoreCase(proxy.get())
+                || nodes.toString().equalsIgnoreCase(proxy.get() + ":443");
+        return new ConsoleAddress(
+                proxy.orElse(HostPort.text(nodes.host(), port())),
+                reachesGateway && !hasConsoleCertificate.test(nodes.host()));
     }
 
     /**

@@ -142,6 +142,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 gateways.forwarding().noOwnerRetry(),
                 access.policies()::hasNoEnrolledKey,
                 clock);
+        tls = new ConsoleTls(config, gateways.reports(), clock);
         facades = AdminFacade.Factory.of(new Backend(
                 registry,
                 api.readiness,
@@ -172,12 +173,15 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 Caffeine.newBuilder().weakKeys().build(),
                 new Object(),
                 () -> console()
-                        .externalAddress(tenants.enrollment().publicAddress().host()),
+                        .externalAddress(
+                                tenants.enrollment()
+                                        .publicAddress()
+                                        .withDefaultPort(api.nodePort.endpoint().port()),
+                                tls::presentsConsoleCertificate),
                 config.get(Setting.DATA_DIR).toAbsolutePath().normalize(),
                 clock.instant(),
                 clock));
 
-        tls = new ConsoleTls(config, gateways.reports(), clock);
         console = new AdminConsole(
                 config,
                 base.tenants(),

@@ -148,8 +148,10 @@ final class AdminClient {
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return body(http.sendAsync(request, BodyHandlers.ofByteArray())
-                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+                    return body(
+                            http.sendAsync(request, BodyHandlers.ofByteArray())
+                                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+                            isChange);
                 } catch (ExecutionException e) {
                     if (!isUnavailable(e) || nanoTime.getAsLong() - start >= RETRY_TIMEOUT.toNanos()) {
                         throw explain(request, isChange, e);
@@ -180,7 +182,7 @@ final class AdminClient {
                 || String.valueOf(failure.getMessage()).contains(TUNNEL_FAILED + "5");
     }
 
-    private JsonNode body(HttpResponse<byte[]> response) {
+    private JsonNode body(HttpResponse<byte[]> response, boolean isChange) {
         Optional<String> expiry = response.headers().firstValue("Rollcall-Token-Expires");
         if (expiry.isPresent() && !hasWarned) {
             hasWarned = true;
@@ -203,13 +205,13 @@ final class AdminClient {
         try {
             body = Json.parse(response.body());
         } catch (IOException e) {
-            throw notTheApi(status);
+            throw notTheApi(status, isChange);
         }
         if (status / 100 == 2 && body.isObject()) {
             return body;
         }
         if (!body.hasNonNull("message")) {
-            throw notTheApi(status);
+            throw notTheApi(status, isChange);
         }
         String message = body.path("message").asText();
         String reason = body.path("error").asText("refused");
@@ -229,9 +231,13 @@ final class AdminClient {
         };
     }
 
-    private AdminException notTheApi(int status) {
+    private AdminException notTheApi(int status, boolean isChange) {
+        if (status == 502 || status == 504) { // A proxy may have forwarded the request before the gateway failed.
+            return noResponse(isChange, "a proxy returned HTTP status " + status);
+        }
         return unreachable(file.url() + " returned HTTP status " + status
-                + " without a response of the administration API; " + checkUrl());
+                + " without a response of the administration API; " + checkUrl()
+                + (status < 404 ? ", and that no sign-in proxy intercepts the requests for /api/" : ""));
     }
 
     private AdminException explain(HttpRequest request, boolean isChange, ExecutionException failure) {
@@ -254,7 +260,10 @@ final class AdminClient {
                     "is not valid at this time (" + cause + "); check the clocks and the gateway's certificate");
         }
         if (causedBy(failure, CertPathBuilderException.class) || causedBy(failure, CertPathValidatorException.class)) {
-            return invalidCertificate("is not from a trusted CA; set ca in " + file.path() + " to the gateway's CA");
+            return invalidCertificate("is not from a trusted CA; set ca in " + file.path()
+                    + " to the CA that issued it. That is the gateway's CA, unless a proxy serves the URL with its own"
+                    + " certificate"
+                    + (file.authorities().isEmpty() ? "" : ". For a certificate from a public CA, remove ca"));
         }
         if (causedBy(failure, CertificateException.class)) {
             return invalidCertificate(

@@ -77,6 +77,11 @@ public final class ApiTokens {
         return PREFIX + Secrets.generate(random);
     }
 
+    /** Returns whether the text has the form of a generated secret. */
+    public static boolean hasPrefix(String secret) {
+        return secret.startsWith(PREFIX);
+    }
+
     /** Looks up a token by its secret. Returns empty if the token is unknown, has expired or has ended. */
     public Optional<ApiToken> find(String secret) {
         return tokens.get(Secrets.fingerprint(secret)).flatMap(this::ifValid);

@@ -81,7 +81,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
 
     private AdminJson adminJson(Context ctx) {
         try {
-            return AdminJson.of("https://" + Viewer.of(ctx).facade().gateway().consoleAddress(), settings);
+            return AdminJson.of(Viewer.of(ctx).facade().gateway().console().url(), settings);
         } catch (IllegalArgumentException e) {
             log.debug("Cannot write an admin.json", e); // The reloader raises an alarm about the file.
             throw new ServiceUnavailableResponse(

@@ -5,6 +5,7 @@ import io.rollcall.server.access.transport.GrpcEndpoint;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.admin.backend.events.AuditEvents;
 import io.rollcall.server.admin.backend.history.LastHour;
+import io.rollcall.server.admin.view.ConsoleAddress;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.api.health.Readiness;
 import io.rollcall.server.api.xds.XdsApi;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 /**
  * The objects that all facades share. They check no permissions, so pages and API routes must not use them.
  *
- * @param consoleAddress supplies the {@code host:port} to which browsers connect, once the console's port is open
+ * @param consoleAddress supplies the address to which browsers connect, once the console's port is open
  * @param cells the fleet map of each snapshot that has been viewed; the keys must be weak
  * @param blockLock makes the check of the number of blocked certificates atomic with the addition of a block
  */
@@ -55,7 +56,7 @@ public record Backend(
         ObservedTime observedTime,
         Cache<NamespaceState, NodeCells> cells,
         Object blockLock,
-        Supplier<String> consoleAddress,
+        Supplier<ConsoleAddress> consoleAddress,
         Path dataDir,
         Instant startedAt,
         Clock clock) {}

@@ -71,13 +71,13 @@ final class EventStream implements WriteListener, AsyncListener {
         send();
     }
 
-    /** Sends an SSE comment line to keep the connection alive, unless an event is already waiting to be sent. */
+    /** Shows the page that the connection still works, unless an event is already waiting to be sent. */
     void ping() {
         synchronized (this) {
             if (pendingEvent != null) {
                 return;
             }
-            pendingEvent = ":\n\n".getBytes(StandardCharsets.UTF_8);
+            pendingEvent = SseEvents.PING.getBytes(StandardCharsets.UTF_8);
         }
         send();
     }

@@ -11,8 +11,8 @@ import java.time.Duration;
  *     readable while a namespace changes constantly
  * @param ageRefreshInterval the interval at which pages refresh without a change, to keep relative times such as "6.2 s
  *     ago" accurate
- * @param pingInterval the interval at which an idle stream is sent an SSE comment line, to keep proxy connections open
- *     and detect dead sockets
+ * @param pingInterval the interval at which an idle stream is sent a "ping" event, to keep proxy connections open and
+ *     detect dead sockets. {@code live.js} replaces a stream that has been silent for 35 seconds.
  */
 public record LiveTimings(
         int maxStreams,

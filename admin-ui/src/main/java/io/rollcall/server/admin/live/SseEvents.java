@@ -10,6 +10,9 @@ final class SseEvents {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** This is an event instead of a comment line, because browsers hide comments from scripts. */
+    static final String PING = format("ping", Map.of());
+
     private SseEvents() {}
 
     /**

@@ -4,6 +4,7 @@ import gg.jte.Content;
 import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -38,6 +39,18 @@ public final class Pages {
         this.freshness = freshness;
         this.isClustered = isClustered;
         this.refreshes = new RefreshHandler(tick);
+    }
+
+    /**
+     * Marks every response to a refresh, including errors. A page cannot otherwise distinguish them from the responses
+     * of a proxy, such as its sign-in page.
+     */
+    public static void markRefreshes(RoutesConfig routes) {
+        routes.before(ctx -> {
+            if (RefreshHandler.isRefresh(ctx)) {
+                ctx.header("Rollcall-Refresh", "true");
+            }
+        });
     }
 
     /**

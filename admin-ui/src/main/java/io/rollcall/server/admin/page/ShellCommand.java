@@ -20,7 +20,8 @@ public final class ShellCommand {
      * @param path the API path, including its query string
      */
     public static String curl(String path, GatewayView gateway) {
-        return "curl --cacert gateway/ca.pem -H \"Authorization: Bearer $TOKEN\" 'https://" + gateway.consoleAddress()
-                + path + "'";
+        String trust = gateway.console().hasOwnCertificate() ? "--cacert gateway/ca.pem " : "";
+        return "curl " + trust + "-H \"Authorization: Bearer $TOKEN\" '"
+                + gateway.console().url() + path + "'";
     }
 }

@@ -12,6 +12,7 @@ import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -60,7 +61,10 @@ public record AuthFilter(
         if (ctx.path().startsWith("/assets/") || exemptPaths.contains(ctx.path())) {
             return;
         }
-        Optional<String> token = BearerHeader.token(ctx.header(Header.AUTHORIZATION));
+        String cookie = SessionCookie.read(ctx);
+        // A sign-in proxy may add a bearer token of its own to each request of a browser.
+        Optional<String> token = BearerHeader.token(ctx.header(Header.AUTHORIZATION))
+                .filter(secret -> cookie == null || ApiTokens.hasPrefix(secret));
         if (Problem.isJson(ctx) && token.isPresent()) {
             tokens.authenticate(ctx, token.get());
             return;
@@ -75,7 +79,6 @@ public record AuthFilter(
             auditRefusal(ctx, "", RefusalReason.CROSS_ORIGIN);
             throw new ForbiddenResponse("Request refused: changes must be submitted from the console's own pages.");
         }
-        String cookie = SessionCookie.read(ctx);
         Optional<BrowserSession> session = isBackgroundRequest(ctx) ? sessions.peek(cookie) : sessions.use(cookie);
         session.ifPresent(found -> attachSession(ctx, found));
         if (ctx.path().equals(SIGN_IN)) {

@@ -144,10 +144,7 @@ public final class OidcSignInPage {
         SessionCookie.set(ctx, sessions.begin(user, access.get(), attempt.browser()));
         log.info("{} (\"{}\") signed in to the console from {}", name, user.displayName(), address);
         audit.signedInWithOidc(name, user.displayName(), address);
-        // Navigate with a Refresh header instead of a redirect. This request is part of a redirect chain that began at
-        // the provider's site, and browsers do not send the SameSite=Strict session cookie within such a chain.
-        ctx.header("Refresh", "0; url=" + attempt.next());
-        pages.renderPlain(ctx, "Signed in", "signedin.jte", attempt.next());
+        ctx.redirect(attempt.next(), HttpStatus.SEE_OTHER);
     }
 
     private interface Step {

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cookie that identifies a session. The {@code __Host-} prefix in the name prevents other hosts from setting the
  * cookie.
+ *
+ * <p>With {@code SameSite=Lax}, a browser also sends the cookie when the user follows a link from another site, such
+ * as a chat or an alert. No GET request may therefore change anything, which {@code RoleMatrixTest} checks.
  */
 final class SessionCookie {
 
@@ -40,6 +43,6 @@ final class SessionCookie {
     }
 
     private static void write(Context ctx, String value, int maxAge) {
-        ctx.cookie(new Cookie(NAME, value, "/", maxAge, true, true, null, SameSite.STRICT));
+        ctx.cookie(new Cookie(NAME, value, "/", maxAge, true, true, null, SameSite.LAX));
     }
 }

@@ -9,14 +9,13 @@ import java.util.List;
  * The state of the gateway itself.
  *
  * @param address the address to which nodes connect, as {@code host:port}
- * @param consoleAddress the address to which browsers connect, as {@code host:port}
  * @param issues the gateway-wide issues. If a namespace is not listed in the console, that namespace's issues are
  *     included in this list too.
  */
 public record GatewayView(
         String version,
         String address,
-        String consoleAddress,
+        ConsoleAddress console,
         Instant startedAt,
         Duration uptime,
         List<Issue> issues) {}

@@ -333,6 +333,7 @@ paths:
       operationId: watchNamespace
       tags: [namespaces]
       summary: Receive a server-sent event when the namespace changes
+      description: The first event is `hello`. An idle stream carries a `ping` event every 15 seconds.
       responses:
         "200":
           description: OK
@@ -793,6 +794,7 @@ paths:
       operationId: watchNamespaces
       tags: [gateway]
       summary: Receive a server-sent event when any namespace changes
+      description: The first event is `hello`. An idle stream carries a `ping` event every 15 seconds.
       responses:
         "200":
           description: OK

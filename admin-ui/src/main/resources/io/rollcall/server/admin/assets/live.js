@@ -1,5 +1,5 @@
 // Keeps a page up to date. The server's event stream only signals that something changed. The page then fetches its own
-// URL through htmx, so filters in the URL keep working and the server does all rendering. A page is divided into parts.
+// URL, so filters in the URL keep working and the server does all rendering. A page is divided into parts.
 // The request carries the hashes of the parts on screen, and the response contains only the parts that have changed.
 const content = document.getElementById('content');
 const pill = document.getElementById('live');
@@ -7,12 +7,19 @@ const stateText = document.getElementById('live-state');
 const pause = document.getElementById('pause');
 
 const RETRY_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 15_000;
+const SILENCE_TIMEOUT_MS = 35_000; // The gateway sends an event at least every 15 seconds (LiveTimings).
 let source;
+let streamTimer; // Detects a silent stream while one is open, and otherwise reconnects.
+let streaming = false; // True if the open stream has delivered an event. A proxy may buffer or stall an open stream.
+let current = false; // True if a refresh has succeeded that began while this stream was delivering events.
+let hasRefreshed = false;
+let invalidFilter = false;
 let paused = false;
 let fetching = false;
 let refreshPending = false; // True if a refresh was requested but had to wait, for example because updates are paused.
 let filtered = false; // True if the filter has changed since the last refresh. Forces a refresh even while paused.
-let disconnectedAt; // The time at which the event stream was lost, or undefined while it is connected.
+let disconnectedAt; // The time at which the updates failed, or undefined if they have worked since.
 
 const clock = (date) => `${date.toISOString().slice(11, 19)} UTC`;
 const shownParts = () => [...document.querySelectorAll('[data-hash]')].map((part) => part.dataset.hash).join(' ');
@@ -24,10 +31,13 @@ function show(state, text) {
 }
 
 function showState() {
-  if (disconnectedAt) show('lost', `Disconnected since ${clock(disconnectedAt)}`);
+  if (document.hidden) show('held', 'Paused while hidden');
+  else if (disconnectedAt && !(streaming && paused)) show('lost', `Disconnected since ${clock(disconnectedAt)}`);
   else if (paused) show('paused', 'Paused');
   else if (selecting()) show('held', 'Paused while text is selected');
-  else show('live', 'Live');
+  else if (invalidFilter) show('held', 'Paused while the filter is invalid');
+  else if (current) show('live', 'Live');
+  else show('connecting', 'Connecting');
 }
 
 // Returns whether the user has selected text. Refreshes wait in that case, because they would clear the selection.
@@ -42,51 +52,100 @@ async function refresh() {
   if (fetching || (!filtered && (paused || selecting()))) return;
   fetching = true;
   refreshPending = filtered = false;
+  const signaledBy = streaming && source;
+  const request = new AbortController();
+  const timeout = setTimeout(() => request.abort(), RESPONSE_TIMEOUT_MS);
   try {
-    await htmx.ajax('GET', location.pathname + location.search, {
-      target: content,
-      swap: 'none',
-      headers: { 'Shown-Parts': shownParts() },
+    const response = await fetch(location.pathname + location.search, {
+      headers: { 'HX-Request': 'true', 'Shown-Parts': shownParts() },
+      redirect: 'manual',
+      signal: request.signal,
     });
-    document.dispatchEvent(new Event('refreshed'));
+    if (!(await apply(response))) {
+      fail();
+    } else if (streaming && signaledBy === source) {
+      current = true;
+      disconnectedAt = undefined;
+    }
   } catch {
-    // The gateway is unreachable. Keep the current content. The event stream's error handler notifies the user.
+    fail(); // The gateway is unreachable, or the response is late.
   } finally {
+    clearTimeout(timeout);
     fetching = false;
   }
+  showState();
   if (refreshPending) refresh();
 }
 
-function connect() {
-  source = new EventSource(content.dataset.events);
-  source.addEventListener('open', () => {
-    disconnectedAt = undefined;
-    // The stream signals only later changes. Comparing revisions would miss an earlier enrollment, refusal or alarm.
-    refresh();
-  });
-  source.addEventListener('changed', refresh);
-  source.addEventListener('age', refresh);
-  source.addEventListener('error', () => {
-    const refused = source.readyState === EventSource.CLOSED;
-    const first = !disconnectedAt;
-    disconnectedAt ??= new Date();
-    showState();
-    // Refresh to find out whether the session has expired, in which case the server redirects to the sign-in page.
-    if (first || refused) refresh();
-    // The browser reconnects automatically after a broken connection, but not after an HTTP error.
-    if (refused) setTimeout(connect, RETRY_MS);
-  });
+// Shows the response to a refresh. Returns false if the page could not be updated.
+async function apply(response) {
+  const { status, headers } = response;
+  const isFromGateway = headers.has('Rollcall-Refresh');
+  invalidFilter = isFromGateway && status === 400;
+  if (invalidFilter) return true;
+  if (isFromGateway && response.ok) {
+    htmx.swap(content, await response.text(), { swapStyle: 'none' });
+    hasRefreshed = true;
+    document.dispatchEvent(new Event('refreshed'));
+    return true;
+  }
+  // The gateway returns 404 if the item on this page is gone, and requests a reload if its own data is out of date.
+  const hasErrorPage = headers.has('HX-Refresh') || (isFromGateway && status === 404);
+  // A sign-in proxy whose session has ended returns a redirect or its own page, and only a navigation can sign in
+  // again. If the proxy has never let a refresh pass, a reload would repeat forever.
+  const needsProxySignIn =
+    hasRefreshed && (response.type === 'opaqueredirect' || (!isFromGateway && [200, 401, 403].includes(status)));
+  if (headers.has('HX-Redirect')) {
+    location.href = headers.get('HX-Redirect');
+  } else if ((hasErrorPage || needsProxySignIn) && !content.querySelector('.join-command')) {
+    // A reload would lose a new join token, which is shown only once. Another gateway may not know that token yet.
+    location.reload();
+  }
+  return false;
 }
 
-// A reload would lose a new join token, which is shown only once. Another gateway of a cluster may not know that token
-// yet (404), or may be behind and request a reload (503). Only the end of the session (401) leaves such a page.
-document.body.addEventListener('htmx:beforeOnLoad', (event) => {
-  if (event.detail.xhr.status > 401 && content.querySelector('.join-command')) event.preventDefault();
-});
-// A 404 means that the item on this page was removed or is no longer accessible. Reload to show the error page.
-document.body.addEventListener('htmx:responseError', (event) => {
-  if (event.detail.xhr.status === 404) location.reload();
-});
+function disconnect() {
+  clearTimeout(streamTimer);
+  source?.close();
+  streaming = current = false;
+}
+
+// Keeps the content, marks it as outdated, and starts again with a new stream.
+function fail() {
+  disconnect();
+  disconnectedAt ??= new Date();
+  streamTimer = setTimeout(connect, RETRY_MS);
+  showState();
+}
+
+function onStreamFailure() {
+  fail();
+  refresh(); // The response reveals whether the session has ended.
+}
+
+function expectEventWithin(milliseconds) {
+  clearTimeout(streamTimer);
+  streamTimer = setTimeout(onStreamFailure, milliseconds);
+}
+
+function connect() {
+  disconnect();
+  showState();
+  if (document.hidden) return;
+  source = new EventSource(content.dataset.events);
+  expectEventWithin(RESPONSE_TIMEOUT_MS);
+  for (const name of ['hello', 'changed', 'age', 'ping']) {
+    source.addEventListener(name, () => {
+      streaming = true;
+      expectEventWithin(SILENCE_TIMEOUT_MS);
+      // The stream signals only later changes, so "hello" needs a refresh too. Comparing revisions would miss an
+      // earlier enrollment, refusal or alarm.
+      if (name !== 'ping') refresh();
+    });
+  }
+  source.addEventListener('error', onStreamFailure);
+}
+
 // A refresh replaces <details> elements, so remember which ones the user opened or closed and restore that state.
 const isOpenById = new Map();
 content.addEventListener('click', (event) => {
@@ -111,7 +170,9 @@ pause.addEventListener('click', () => {
   showState();
   if (!paused) refresh();
 });
-addEventListener('pagehide', () => source.close());
+// Over HTTP/1.1, a browser opens only six connections to a host, and each stream occupies one of them.
+document.addEventListener('visibilitychange', connect);
+addEventListener('pagehide', disconnect);
 addEventListener('pageshow', (event) => {
   if (event.persisted) connect();
 });

@@ -170,7 +170,7 @@ class EventStreamsTest {
         try (GatewayFixture fixture = console(GatewayFixture.fastTimings())) {
             Browser browser = fixture.signedIn();
             try (Browser.Stream stream = browser.events("/api/v1/events")) {
-                await().until(() -> stream.lines().contains(":"));
+                await().until(() -> stream.lines().contains("event: ping"));
                 assertThat(stream.lines()).doesNotContain("event: age");
                 fixture.register("alpha", 1, List.of(TestNode.leader(1)));
                 await().until(() -> stream.lines().contains("event: age"));

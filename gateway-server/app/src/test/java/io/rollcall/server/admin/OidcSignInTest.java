@@ -17,6 +17,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -142,8 +143,8 @@ class OidcSignInTest {
         provider.groups = List.of("developers", "unmapped");
         Browser anna = fixture.newBrowser();
         HttpResponse<String> response = signIn(anna);
-        assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(response.headers().firstValue("Refresh")).hasValue("0; url=/namespaces/alpha");
+        assertThat(response.statusCode()).isEqualTo(303);
+        assertThat(response.headers().firstValue("Location")).hasValue("/namespaces/alpha");
 
         assertThat(anna.get("/account").body())
                 .contains("oidc/4711", ">anna<", "operator of alpha; viewer of beta")
@@ -301,7 +302,7 @@ class OidcSignInTest {
 
         assertThat(victim.get(victimCallback.path(), "Cookie", victimCallback.cookie())
                         .statusCode())
-                .isEqualTo(200);
+                .isEqualTo(303);
         assertRefused(401, fixture.newBrowser(), victimCallback.path(), victimCallback.cookie());
     }
 
@@ -330,7 +331,7 @@ class OidcSignInTest {
         }
         provider.claims =
                 token -> token.audience(List.of("rollcall", "another")).claim("azp", "rollcall");
-        assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(200);
+        assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(303);
         provider.signingKey = FakeOidcProvider.newKey();
         assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(401);
     }
@@ -339,7 +340,7 @@ class OidcSignInTest {
     void userInfo_suppliesMissingGroups_onlyForTheSameSubject() throws Exception {
         Browser anna = fixture.newBrowser();
         provider.userInfo = Map.of("sub", "4711", "groups", "admins");
-        assertThat(signInStatus(anna)).isEqualTo(200);
+        assertThat(signInStatus(anna)).isEqualTo(303);
         provider.userInfo = Map.of("sub", "another", "groups", "admins");
         assertThat(signInStatus(anna)).isEqualTo(401);
     }
@@ -350,7 +351,7 @@ class OidcSignInTest {
         provider.expectsSecretInBody = true;
         provider.advertisedMethods = "\"client_secret_post\", \"client_secret_basic\"";
         Browser anna = fixture.newBrowser();
-        assertThat(List.of(signInStatus(anna), signInStatus(anna))).containsOnly(200);
+        assertThat(List.of(signInStatus(anna), signInStatus(anna))).containsOnly(303);
         assertThat(provider.requests)
                 .as("only the first sign-in tries both methods")
                 .filteredOn("/token"::equals)
@@ -358,15 +359,50 @@ class OidcSignInTest {
         provider.expectsSecretInBody = false;
         assertThat(signInStatus(anna))
                 .as("after the client's registration has changed")
-                .isEqualTo(200);
+                .isEqualTo(303);
 
         provider.expectsSecretInBody = true;
         provider.advertisedMethods = "\"client_secret_post\"";
         provider.requests.clear();
         fixture.close();
         open(ROLES);
-        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(303);
         assertThat(provider.requests).containsOnlyOnce("/token");
+    }
+
+    @Test
+    void aReplacedClientSecret_isUsedWithoutARestart_andAnUnusableFileKeepsThePreviousOne() throws Exception {
+        provider.groups = List.of("admins");
+        Path file = directory.resolve("client-secret");
+        Browser anna = fixture.newBrowser();
+        assertThat(signInStatus(anna)).isEqualTo(303);
+        provider.secret = "the next secret";
+        assertThat(signInStatus(anna)).isEqualTo(401);
+
+        Files.writeString(file, provider.secret + "\n");
+        assertThat(signInStatus(anna)).isEqualTo(303);
+
+        Files.writeString(file, "");
+        assertThat(signInStatus(anna)).isEqualTo(303);
+        Files.delete(file);
+        assertThat(signInStatus(anna)).isEqualTo(303);
+        assertThat(logLines())
+                .noneMatch(line -> line.contains(provider.secret))
+                .filteredOn(line -> line.contains("previous secret"))
+                .hasSize(2);
+    }
+
+    @Test
+    void theBearerTokenOfASignInProxy_doesNotHideTheSession_butAnApiTokenDoes() throws Exception {
+        Browser admin = fixture.signedIn();
+        String path = "/api/v1/namespaces";
+        assertThat(admin.get(path, "Authorization", "Bearer eyJh.eyJp.c2ln").statusCode())
+                .isEqualTo(200);
+        assertThat(admin.get(path, "Authorization", "Bearer rollcall_revoked").statusCode())
+                .isEqualTo(401);
+        assertThat(admin.sendJson("POST", path, "{}", "Authorization", "Bearer eyJh.eyJp.c2ln")
+                        .statusCode())
+                .isEqualTo(401);
     }
 
     @Test
@@ -377,7 +413,7 @@ class OidcSignInTest {
         provider.claims = token -> token.subject("auth0|mallory\n");
         Browser mallory = fixture.newBrowser();
         for (int i = 0; i < 21; i++) { // More than the limits on sessions per user and on failed sign-ins.
-            assertThat(signInStatus(mallory)).isEqualTo(200);
+            assertThat(signInStatus(mallory)).isEqualTo(303);
         }
         assertThat(anna.get("/").statusCode()).isEqualTo(200);
         assertThat(fixture.audit.entries()).last().isEqualTo("signed in: oidc/auth0|mallory%0a (anna) from 127.0.0.1");
@@ -422,7 +458,7 @@ class OidcSignInTest {
 
         fixture.advanceTime(Duration.ofSeconds(1));
         assertThat(browser.get(callback.path(), "Cookie", callback.cookie()).statusCode())
-                .isEqualTo(200);
+                .isEqualTo(303);
     }
 
     @Test
@@ -448,7 +484,7 @@ class OidcSignInTest {
         open(ROLES);
         Browser anna = fixture.newBrowser();
         assertThat(anna.get(callback.path(), "Cookie", callback.cookie()).statusCode())
-                .isEqualTo(200);
+                .isEqualTo(303);
         assertThat(anna.post("/signout", Map.of("csrf", anna.csrf())).headers().firstValue("Location"))
                 .hasValue("/signin");
     }
@@ -456,10 +492,10 @@ class OidcSignInTest {
     @Test
     void signIn_worksAfterTheStoreIsRestoredToATimeBeforeTheCookieKeyExisted() throws Exception {
         provider.groups = List.of("admins");
-        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(303);
         store.put(RecordStore.Kind.COOKIE_KEY, "oidc", null);
         store.notifyListeners();
-        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(303);
     }
 
     @Test
@@ -534,7 +570,7 @@ class OidcSignInTest {
 
         fixture.close();
         open(ROLES, Map.of("oidc-ca", fixture.certificates.chain().toString()));
-        assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(200);
+        assertThat(signIn(fixture.newBrowser()).statusCode()).isEqualTo(303);
 
         OidcClient untrustingClient = new OidcClient(provider.settings(ServerTrust.JVM_DEFAULT, ROLES));
         SignInAttempt attempt = SignInAttempt.begin(new SecureRandom(), "browser", Instant.now(), "/");

@@ -149,6 +149,37 @@ class RoleMatrixTest {
         checkAllRows();
     }
 
+    /**
+     * The session cookie is SameSite=Lax, so another site can send any GET request as the user. Each route is requested
+     * with the fields of its form in the query, and even with the CSRF token.
+     */
+    @Test
+    @Tag("e2e")
+    void aLinkFromAnotherSite_changesNothing_onAnyRoute() throws Exception {
+        String csrf = setup.admin.csrf();
+        Caller admin = new Caller("administrator", upTo(GRANT), setup.admin, false, csrf);
+        for (Row row : rows()) {
+            String path = expand(row.path().replace("/assets/{version}/{name}", "/assets/1/live.js"));
+            String fields = row.path().startsWith("/api/") ? "" : expand(row.body()) + "&";
+            String link = path + (path.contains("?") ? "&" : "?") + fields + "csrf=" + csrf;
+            List<Object> before = stateWithSessionsAndActions();
+            Response response = get(admin, link, "Sec-Fetch-Site", "cross-site", "Accept", "text/html");
+            assertThat(stateWithSessionsAndActions()).as("GET %s", link).isEqualTo(before);
+            if (row.isRead() && row.accepts(admin)) {
+                assertThat(response.demandsSignIn()).as("GET %s", link).isFalse();
+            }
+        }
+    }
+
+    private List<Object> stateWithSessionsAndActions() {
+        return List.of(
+                storedState(),
+                Set.copyOf(fixture.records(Kind.SESSION).keySet()),
+                fixture.audit.entries().stream()
+                        .filter(entry -> !entry.contains("refused"))
+                        .toList());
+    }
+
     @Test
     @Tag("long")
     void i1_eachRole_hasExactlyItsPermissions() throws Exception {
@@ -277,7 +308,9 @@ class RoleMatrixTest {
 
     private List<Object> storedState() {
         List<Object> state = new ArrayList<>();
-        EnumSet.complementOf(EnumSet.of(Kind.SESSION, Kind.API_TOKEN_USE))
+        // Any request may update the first two kinds, and timers write the others.
+        EnumSet.complementOf(
+                        EnumSet.of(Kind.SESSION, Kind.API_TOKEN_USE, Kind.UPTIME, Kind.OBSERVED_TIME, Kind.INCIDENTS))
                 .forEach(kind -> state.add(fixture.records(kind)));
         if (targets.containsKey("name")) {
             state.add(fixture.state(targets.get("name")).revision());
@@ -285,15 +318,18 @@ class RoleMatrixTest {
         return state;
     }
 
+    private static Response get(Caller caller, String path, String... headers) throws Exception {
+        try (Browser.Stream stream = caller.browser().events(path, headers)) {
+            boolean isEndless = stream.header("Content-Type").startsWith("text/event-stream");
+            return new Response(stream.status(), isEndless ? "" : stream.header("Location") + " " + stream.awaitBody());
+        }
+    }
+
     private static Response send(Caller caller, String method, String path, String body) throws Exception {
         String[] headers =
                 caller.isToken() ? new String[] {"Authorization", "Bearer " + caller.secret()} : new String[0];
         if (method.equals("GET")) {
-            try (Browser.Stream stream = caller.browser().events(path, headers)) {
-                boolean isEndless = stream.header("Content-Type").startsWith("text/event-stream");
-                return new Response(
-                        stream.status(), isEndless ? "" : stream.header("Location") + " " + stream.awaitBody());
-            }
+            return get(caller, path, headers);
         }
         HttpResponse<String> response = caller.isToken()
                 ? caller.browser().sendJson(method, path, body.replace('\'', '"'), headers)

@@ -23,7 +23,7 @@ class SignInTest extends GatewayConsoleTest {
                 .startsWith("__Host-rollcall=")
                 .containsIgnoringCase("; Secure")
                 .containsIgnoringCase("; HttpOnly")
-                .containsIgnoringCase("; SameSite=Strict")
+                .containsIgnoringCase("; SameSite=Lax")
                 .containsIgnoringCase("; Path=/")
                 .doesNotContainIgnoringCase("Domain"));
         assertThat(browser.cookie()).hasSizeGreaterThanOrEqualTo(43);

@@ -32,6 +32,7 @@ public enum Tool {
     MARIADB_BACKUP("mariadb-backup", "mariadb-backup"),
     MONGOD("mongod", "mongodb-org-server"),
     MONGOSH("mongosh", "mongodb-mongosh"),
+    NGINX("nginx", "nginx"),
     NODE("node", "nodejs"),
     NSENTER("nsenter", "util-linux"),
     OPENSSL("openssl", "openssl"),

@@ -57,7 +57,7 @@ class EnrollmentBrowserIT {
 
             String command = createToken();
             failRefresh(503, Map.of("HX-Refresh", "true"));
-            failRefresh(404, Map.of());
+            failRefresh(404, Map.of("Rollcall-Refresh", "true"));
             assertThat(run(command, "first")).contains("node/1");
             assertThat(step(1)).containsText("Enrolled as node 1");
             assertThat(step(2)).hasAttribute("data-state", "waiting");
@@ -120,7 +120,9 @@ class EnrollmentBrowserIT {
                 route -> route.fulfill(
                         new Route.FulfillOptions().setStatus(status).setHeaders(headers)),
                 new Page.RouteOptions().setTimes(1));
-        page.evaluate("htmx.ajax('GET', location.href, { source: '#live', swap: 'none' })");
+        page.evaluate("document.dispatchEvent(new Event('filtered'))");
+        assertThat(page.locator("#live-state")).containsText("Disconnected");
+        assertThat(page.locator("#live-state")).hasText("Live");
         assertThat(page.getByTestId("command")).isVisible();
     }
 

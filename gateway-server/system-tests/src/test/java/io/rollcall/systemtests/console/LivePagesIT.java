@@ -98,7 +98,8 @@ class LivePagesIT extends ChromiumIT {
         Pattern progress = Pattern.compile("&token=");
         page.route(
                 progress,
-                route -> route.fulfill(new Route.FulfillOptions().setStatus(404)),
+                route -> route.fulfill(
+                        new Route.FulfillOptions().setStatus(404).setHeaders(Map.of("Rollcall-Refresh", "true"))),
                 new Page.RouteOptions().setTimes(1));
         page.waitForResponse(progress, () -> page.click("#create"));
 
@@ -117,6 +118,18 @@ class LivePagesIT extends ChromiumIT {
         assertThat(page.locator("#live-state")).hasText("Disconnected since 00:27:39 UTC");
         assertThat(page.locator("tr[data-node-id='1']")).isVisible();
         ConsoleBrowser.screenshot(page, "disconnected");
+    }
+
+    @Test
+    void anInvalidFilter_pausesThePage_untilItIsCorrected() throws IOException {
+        Page page = open(ColorScheme.LIGHT, 1440, "/events");
+        assertThat(page.locator("#live-state")).hasText("Live");
+        String setFilter = "query => { history.replaceState(null, '', query);"
+                + " document.dispatchEvent(new Event('filtered')); }";
+        page.evaluate(setFilter, "?from=never");
+        assertThat(page.locator("#live-state")).hasText("Paused while the filter is invalid");
+        page.evaluate(setFilter, "?kind=all");
+        assertThat(page.locator("#live-state")).hasText("Live");
     }
 
     @Test
@@ -195,9 +208,8 @@ class LivePagesIT extends ChromiumIT {
     }
 
     /**
-     * The session cookie is SameSite=Strict, so browsers omit it after a redirect from the OIDC provider's site. Only a
-     * real browser can verify that sign-in works anyway, that two tabs do not overwrite each other's cookies, and that
-     * the Content Security Policy allows sign-out at the provider.
+     * Only a real browser can verify that the cookies survive the redirect from the OIDC provider's site, that two tabs
+     * do not overwrite each other's cookies, and that the Content Security Policy allows sign-out at the provider.
      */
     @Test
     @Tag("long")

@@ -9,7 +9,9 @@ import io.rollcall.server.base.reload.FileWatch;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.reload.WatchedFiles;
+import io.rollcall.tls.HostNames;
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +33,7 @@ public final class ConsoleTls implements Reloadable {
     private final Clock clock;
     private WatchedFiles files;
     private boolean wasConfigured;
-    private Optional<ServerCertificate> forBrowsers = Optional.empty();
+    private volatile Optional<ServerCertificate> forBrowsers = Optional.empty();
 
     /** @throws IOException if {@code tls-certificate} or {@code tls-key-file} cannot be used */
     public ConsoleTls(GatewayConfig config, ReloadReports reports, Clock clock) throws IOException {
@@ -67,6 +69,20 @@ public final class ConsoleTls implements Reloadable {
             HttpsConnector.reload(tls, tls.getKeyStore());
             return WatchedFiles.Outcome.APPLIED;
         });
+    }
+
+    /** Returns whether a client such as curl receives {@code console-certificate} from this host. Thread-safe. */
+    public boolean presentsConsoleCertificate(String host) {
+        Optional<ServerCertificate> certificate = forBrowsers;
+        if (certificate.isEmpty()) {
+            return false;
+        }
+        try {
+            HostNames.verify(host, certificate.get().chain().get(0));
+            return true;
+        } catch (CertificateException otherName) {
+            return false;
+        }
     }
 
     public SslContextFactory.Server factory() {

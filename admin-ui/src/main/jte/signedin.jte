@@ -1,5 +1,0 @@
-@param String model
-<section class="card">
-    <h1>Signed in</h1>
-    <p><a href="${model}">Continue</a></p>
-</section>
