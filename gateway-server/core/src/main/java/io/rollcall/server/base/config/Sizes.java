@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses byte sizes such as {@code 512B}, {@code 64KiB}, {@code 16MiB} and {@code 2GiB}. */
+/**
+ * Parses byte sizes such as {@code 512B}, {@code 64KiB}, {@code 16MiB} and {@code 2GiB}. The suffixes {@code Ki},
+ * {@code Mi} and {@code Gi} of Kubernetes mean the same. Decimal units are refused, because programs disagree on them.
+ */
 final class Sizes {
-    private static final Pattern FORMAT = Pattern.compile("(\\d{1,9})(B|KiB|MiB|GiB)");
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,9})(B|[KMG]iB?)");
     private static final Map<String, Long> BYTES = Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
 
     private Sizes() {}
@@ -17,7 +20,8 @@ final class Sizes {
     static long parse(String text) {
         Matcher matcher = FORMAT.matcher(text);
         checkArgument(matcher.matches(), "expected a size such as 64KiB or 16MiB");
-        return Long.parseLong(matcher.group(1)) * BYTES.getOrDefault(matcher.group(2), 1L);
+        String unit = matcher.group(2);
+        return Long.parseLong(matcher.group(1)) * BYTES.getOrDefault(unit.endsWith("B") ? unit : unit + "B", 1L);
     }
 
     /** Uses the largest unit that needs no fraction. */
