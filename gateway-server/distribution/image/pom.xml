@@ -26,7 +26,8 @@
         </dependencies>
         <configuration>
           <to>
-            <image>rollcall:${project.version}</image>
+            <!-- containerd imports the archive under this name, and the kubelet finds only names with a host. -->
+            <image>localhost/rollcall:${project.version}</image>
           </to>
           <container>
             <format>OCI</format>

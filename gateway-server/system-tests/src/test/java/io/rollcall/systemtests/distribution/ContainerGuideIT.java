@@ -62,7 +62,7 @@ class ContainerGuideIT {
     void anIdleContainer_executesCommands() throws Exception {
         assertThat(host.run("""
                 podman load --input rollcall-image-%1$s.tar >/dev/null
-                podman run --detach --name idle --network none --entrypoint sleep rollcall:%1$s infinity
+                podman run --detach --name idle --network none --entrypoint sleep localhost/rollcall:%1$s infinity
                 podman exec idle rollcall-gateway version
                 """.formatted(Distribution.VERSION))).anyMatch(line -> line.contains(Distribution.VERSION));
     }
