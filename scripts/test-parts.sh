@@ -15,6 +15,7 @@ disasters     *DisasterGuideIT
 recovery      GaleraRecoveryIT,MemberReplacementIT
 health        HealthSituationsIT
 supervisor    **/supervisor/*IT
+kubernetes    **/helm/*IT
 distribution  **/distribution/**/*IT,**/docs/*IT
 frameworks    **/frameworks/*IT
 clients       **/interop/*IT

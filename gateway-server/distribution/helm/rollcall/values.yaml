@@ -35,8 +35,9 @@ metricsTokenSecret: ""
 
 # The gateway's configuration file, as described in docs/reference/settings.md. The chart adds the ports, the store and
 # the paths of the Secrets. An upgrade restarts the pods only if it changes a setting that is not reloadable.
+# Before an upgrade or a rollback, a Job runs "rollcall-gateway check-config" on the new file.
 config:
-  # Required. The SPIFFE trust domain of all clients, such as example.org.
+  # Required. The SPIFFE trust domain of all clients, such as prod.example.org. Give each installation its own.
   trust-domain: ""
   log-format: json
   # With enrollment, public-addresses defaults to the DNS name of the nodes' Service.
@@ -81,7 +82,7 @@ extraVolumes: []
 # Each gateway's volume, which holds its audit log (up to audit-max-size, 2 GiB by default) and the SQLite store.
 # Kubernetes does not allow an upgrade to change its size or storage class.
 persistence:
-  # The data directory's name on the volume. Change it only to restore a backup, because a new directory is empty.
+  # The data directory's name on the volume. A new directory is empty, so changing it requires "maintenance".
   directory: data
   size: 5Gi
   # Defaults to the cluster's default storage class. Do not use a network file system such as NFS.

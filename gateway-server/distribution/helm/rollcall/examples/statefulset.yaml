@@ -1,10 +1,33 @@
-# A workload whose pods enroll with their service account's token. See docs/guides/kubernetes.md.
+# An Apache Ratis cluster of three pods, which run Counter.java. See docs/guides/kubernetes.md.
 # It expects the Rollcall namespace "alpha", and that namespace's join token for pods in the ConfigMap "rollcall".
+# Replace IMAGE, and replace AUDIENCE with the "audience for pods" from "rollcall namespace show alpha".
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: raft
 automountServiceAccountToken: false
+---
+# Gives each pod a DNS name, which stays the same when the pod is replaced.
+apiVersion: v1
+kind: Service
+metadata:
+  name: raft
+spec:
+  clusterIP: None
+  # A pod becomes ready only after the leader has connected to it, so its name must resolve before that.
+  publishNotReadyAddresses: true
+  selector: {app: raft}
+  ports:
+    - {name: ratis, port: 9872}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: raft
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: raft}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -12,6 +35,8 @@ metadata:
   name: raft
 spec:
   replicas: 3
+  serviceName: raft
+  # Rollcall selects the pod that creates the cluster, so the pods can start in any order.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: raft}
@@ -26,13 +51,15 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
+        # By default, the kubelet would make the private key writable for the group in each new pod.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         # This sidecar enrolls the pod, and keeps renewing its credentials.
         - name: enroll
           restartPolicy: Always
-          image: registry.example.org/rollcall:VERSION
-          command: [rollcall, enroll, --credentials=/run/rollcall, --kubernetes-token-file=/run/pod/token, --keep]
+          image: IMAGE
+          command: [rollcall, enroll, --credentials=/credentials, --kubernetes-token-file=/run/pod/token, --keep]
           env:
             - name: ROLLCALL_JOIN_TOKEN
               valueFrom:
@@ -40,8 +67,9 @@ spec:
           # The other containers start only after the first credentials have been written.
           startupProbe:
             exec:
-              command: [sh, -c, test -e /run/rollcall/token.jwt]
+              command: [sh, -c, test -e /credentials/enrollment.json]
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 300
           resources:
             requests: {cpu: 10m}
@@ -51,28 +79,43 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
-            - {name: credentials, mountPath: /run/rollcall}
+            # The credentials are on the pod's claim, so that its successor can start while the gateway is down.
+            - {name: data, subPath: credentials, mountPath: /credentials}
             - {name: pod-token, mountPath: /run/pod, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       containers:
         # Replace this container with your program, which only has to read the credentials directory.
-        - name: node
-          image: registry.example.org/rollcall:VERSION
-          command: [rollcall, register, --credentials=/run/rollcall, "--address=:5000"]
+        - name: counter
+          image: IMAGE
+          command: [java, -cp, "/app:/app/*", Counter, $(POD_NAME).raft.$(POD_NAMESPACE).svc, /data]
+          env:
+            - {name: ROLLCALL_CREDENTIALS, value: /credentials}
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+          # Readiness must not depend on the gateway, or its outage would stop this cluster's traffic.
+          readinessProbe:
+            httpGet: {port: 8080, path: /ready}
+            periodSeconds: 2
+            timeoutSeconds: 5
           resources:
-            requests: {cpu: 10m}
-            limits: {memory: 256Mi}
+            requests: {cpu: 100m}
+            limits: {memory: 512Mi}
           securityContext: *restricted
           volumeMounts:
-            - {name: credentials, mountPath: /run/rollcall, readOnly: true}
+            - {name: data, subPath: credentials, mountPath: /credentials, readOnly: true}
+            - {name: data, subPath: ratis, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
       volumes:
-        # The private key stays in memory. A re-created pod enrolls a new key.
-        - name: credentials
-          emptyDir: {medium: Memory, sizeLimit: 1Mi}
         - name: pod-token
           projected:
             sources:
-              - serviceAccountToken: {path: token, audience: rollcall/alpha, expirationSeconds: 3600}
+              - serviceAccountToken: {path: token, audience: AUDIENCE, expirationSeconds: 3600}
         - name: tmp
           emptyDir: {}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}

@@ -61,6 +61,15 @@ store: sqlite
 {{ merge (include "rollcall.chartSettings" . | fromYaml) $config | toYaml }}
 {{- end }}
 
+{{/* The value that selects the store, and that a restore changes. */}}
+{{- define "rollcall.store" -}}
+{{- if .Values.etcd.endpoints -}}
+config.etcd-prefix={{ get .Values.config "etcd-prefix" | default "/rollcall/" }}
+{{- else -}}
+persistence.directory={{ .Values.persistence.directory }}
+{{- end -}}
+{{- end }}
+
 {{/* A checksum of the settings that a running gateway cannot reload. */}}
 {{- define "rollcall.restartChecksum" -}}
 {{- $settings := .Files.Get "settings.yaml" | fromYaml -}}

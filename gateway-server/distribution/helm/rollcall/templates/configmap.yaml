@@ -6,5 +6,7 @@ metadata:
   labels:
     {{- include "rollcall.labels" . | nindent 4 }}
 data:
+  # The hook in check.yaml compares the next revision's store with this one.
+  store: {{ include "rollcall.store" . | quote }}
   gateway.yaml: |
     {{- include "rollcall.config" . | nindent 4 }}

@@ -34,15 +34,7 @@ spec:
       enableServiceLinks: false
       # A gateway exits at most 20 seconds after SIGTERM. The idle maintenance container ignores that signal.
       terminationGracePeriodSeconds: {{ ternary 1 30 .Values.maintenance }}
-      securityContext:
-        runAsNonRoot: true
-        seccompProfile:
-          type: RuntimeDefault
-        # By default, the kubelet would give the group access to the gateway's private files at every start.
-        fsGroupChangePolicy: OnRootMismatch
-        {{- with .Values.podSecurityContext }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      {{- include "rollcall.podSecurityContext" . | nindent 6 }}
       {{- range $key, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" }}
       {{- if $value }}
       {{- dict $key $value | toYaml | nindent 6 }}
@@ -65,8 +57,7 @@ spec:
         {{- end }}
       containers:
         - name: gateway
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "rollcall.container" . | nindent 10 }}
           {{- if .Values.maintenance }}
           command: [sleep, infinity]
           {{- else }}
@@ -105,71 +96,11 @@ spec:
             failureThreshold: 3
           {{- end }}
           env:
-            - name: POD_IP
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.podIP
-            - name: JAVA_OPTS
-              value: {{ .Values.javaOptions | quote }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-          {{- with .Values.extraEnvFrom }}
-          envFrom:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
+            {{- include "rollcall.env" . | nindent 12 }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
-          terminationMessagePolicy: FallbackToLogsOnError
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          volumeMounts:
-            - {name: config, mountPath: /etc/rollcall, readOnly: true}
-            - {name: data, mountPath: /var/lib/rollcall}
-            - {name: tmp, mountPath: /tmp}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
       volumes:
-        # The JVM unpacks native libraries into /tmp and loads them from there.
-        - name: tmp
-          emptyDir: {}
-        # The kubelet updates all files of one volume atomically. If two sources have the same path, the later one wins.
-        - name: config
-          projected:
-            defaultMode: 288 # 0440
-            sources:
-              {{- with .Values.files }}
-              {{- toYaml . | nindent 14 }}
-              {{- end }}
-              - configMap:
-                  name: {{ $name }}
-              {{- if not .Values.tlsSecret }}
-              {{- include "rollcall.secretFiles" (list .Values.enrollment.secret "enrollment" "master.key" "ca.pem" "ca-key.pem") | nindent 14 }}
-              {{- else if .Values.enrollment.secret }}
-              {{- include "rollcall.secretFiles" (list .Values.enrollment.secret "enrollment" "master.key") | nindent 14 }}
-              {{- include "rollcall.secretFiles" (list .Values.tlsSecret "tls" "ca.crt" "tls.crt" "tls.key") | nindent 14 }}
-              {{- else }}
-              {{- include "rollcall.secretFiles" (list .Values.tlsSecret "tls" "tls.crt" "tls.key") | nindent 14 }}
-              {{- end }}
-              {{- with .Values.adminPasswordSecret }}
-              {{- include "rollcall.secretFiles" (list . "admin" "password") | nindent 14 }}
-              {{- end }}
-              {{- with .Values.metricsTokenSecret }}
-              {{- include "rollcall.secretFiles" (list . "metrics" "token") | nindent 14 }}
-              {{- end }}
-              {{- with .Values.etcd.tlsSecret }}
-              {{- include "rollcall.secretFiles" (list . "etcd" "ca.crt" "tls.crt" "tls.key") | nindent 14 }}
-              {{- end }}
-              {{- with .Values.peerTlsSecret }}
-              {{- include "rollcall.secretFiles" (list . "peer" "ca.crt" "tls.crt" "tls.key") | nindent 14 }}
-              {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "rollcall.volumes" (list . $name) | nindent 8 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

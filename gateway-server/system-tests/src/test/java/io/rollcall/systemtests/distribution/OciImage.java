@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -16,11 +19,11 @@ import java.util.Map;
  * @param layers the compressed tar files of the layers, lowest first
  * @param configuration the image's configuration, which includes the execution parameters under "config"
  */
-record OciImage(List<Path> layers, JsonNode configuration) {
+public record OciImage(List<Path> layers, JsonNode configuration) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Extracts the archive into a new directory. The layers remain compressed. */
-    static OciImage extract(Path archive, Path dir) throws IOException, InterruptedException {
+    public static OciImage extract(Path archive, Path dir) throws IOException, InterruptedException {
         ShellCommand.lines(Files.createDirectory(dir), "tar -xf \"$1\"", archive);
         JsonNode descriptor = read(dir.resolve("index.json")).at("/manifests/0");
         assertThat(descriptor.path("mediaType").asText()).isEqualTo("application/vnd.oci.image.manifest.v1+json");
@@ -63,6 +66,37 @@ record OciImage(List<Path> layers, JsonNode configuration) {
         JSON.writeValue(
                 dir.resolve("manifest.json").toFile(),
                 List.of(Map.of("Config", "config.json", "Layers", List.of("layer.tar.gz"))));
+        ShellCommand.lines(dir, "tar -cf \"$1\" *", archive);
+    }
+
+    /**
+     * Writes what a Dockerfile with {@code FROM}, {@code COPY} and {@code ENV} would build from this image, in the
+     * format of {@code docker save}.
+     *
+     * @param files the directory to copy into the image's root
+     * @param variable an environment variable, as NAME=VALUE
+     */
+    public void saveExtended(Path archive, String name, Path files, String variable)
+            throws IOException, InterruptedException {
+        Path dir = Files.createTempDirectory(archive.getParent(), "extended");
+        List<String> names = new ArrayList<>();
+        for (Path layer : layers) {
+            names.add(Files.copy(layer, dir.resolve(layer.getFileName()))
+                    .getFileName()
+                    .toString());
+        }
+        names.add("layer.tar");
+        ShellCommand.lines(
+                dir, "tar -cf layer.tar --mode=a+rX -C \"$1\" \"$2\"", files.getParent(), files.getFileName());
+        ObjectNode extended = configuration.deepCopy();
+        extended.remove("history");
+        extended.withArray("/rootfs/diff_ids")
+                .add("sha256:" + Hashing.sha256().hashBytes(Files.readAllBytes(dir.resolve("layer.tar"))));
+        extended.withArray("/config/Env").add(variable);
+        JSON.writeValue(dir.resolve("config.json").toFile(), extended);
+        JSON.writeValue(
+                dir.resolve("manifest.json").toFile(),
+                List.of(Map.of("Config", "config.json", "RepoTags", List.of(name), "Layers", names)));
         ShellCommand.lines(dir, "tar -cf \"$1\" *", archive);
     }
 

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.Script.Result;
-import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +106,35 @@ class ChartIT {
     }
 
     @Test
+    void theCheck_hasTheGatewaysFilesAndHeap_butIsNotInTheirServices() throws Exception {
+        String values = "{files: [secret: {name: a}], javaOptions: -Da=b, podLabels: {app.kubernetes.io/name: a}}";
+        JsonNode gateway = render("StatefulSet", ETCD, values).at("/spec/template");
+        JsonNode check = render("Job", ETCD, values).at("/spec/template");
+
+        assertThat(check.findValues("secret")).isNotEmpty().isEqualTo(gateway.findValues("secret"));
+        assertThat(check.findValue("limits")).isEqualTo(gateway.findValue("limits"));
+        assertThat(check.findValue("env")).containsAll(gateway.findValue("env"));
+        assertThat(check.findValue("app.kubernetes.io/name").asText()).isEqualTo("rollcall-check");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            false | {persistence: {directory: data-2}}    | false
+            false | {config: {etcd-prefix: /other/}}      | true
+            true  | {config: {etcd-prefix: /other/}}      | false
+            true  | {config: {etcd-prefix: /rollcall/}}   | true
+            true  | {persistence: {directory: data-2}}    | true
+            true  | {etcd: {endpoints: ['moved:2379']}}   | true
+            """)
+    void onlyTheValueThatARestoreChanges_selectsAnotherStore(boolean isOnEtcd, String change, boolean isSame)
+            throws Exception {
+        String form = isOnEtcd ? ETCD : "{}";
+        JsonNode before = render("ConfigMap", form).at("/data/store");
+        assertThat(render("ConfigMap", form, change).at("/data/store").equals(before))
+                .isEqualTo(isSame);
+    }
+
+    @Test
     void nodeService_keepsAnUnreadyGateway_onlyIfThereIsNoOther() throws Exception {
         assertThat(render("Service", "{}").at("/spec/publishNotReadyAddresses")).hasToString("true");
         assertThat(render("Service", ETCD).at("/spec/publishNotReadyAddresses")).hasToString("false");
@@ -155,7 +183,7 @@ class ChartIT {
         assertThat(render("StatefulSet", values)
                         .at("/spec/template/spec/volumes")
                         .findValuesAsText("path"))
-                .containsExactly("enrollment/master.key", "tls/ca.crt", "tls/tls.crt", "tls/tls.key");
+                .containsExactly("gateway.yaml", "enrollment/master.key", "tls/ca.crt", "tls/tls.crt", "tls/tls.key");
     }
 
     @ParameterizedTest
@@ -198,8 +226,7 @@ class ChartIT {
                   loadBalancerClass: example.org/internal
                   loadBalancerSourceRanges: [192.0.2.0/24]
                 """;
-        try (TestNetwork network = new TestNetwork();
-                ControlPlane api = new ControlPlane(shell, network)) {
+        try (Cluster cluster = new Cluster(shell)) {
             shell.run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
             shell.run("helm install rollcall chart" + options(values));
             shell.run("kubectl wait --for=create --timeout=80s pod/discovery-0");
@@ -213,7 +240,7 @@ class ChartIT {
                     .isEqualTo("true Local example.org/internal 192.0.2.0/24");
             assertThat(get("service/discovery-console", "{..port} {..team}")).isEqualTo("445 platform");
             assertThat(get("serviceaccount/gateways", "{..role}")).isEqualTo("none");
-            assertThat(get("pod/discovery-0", "{..env[*].name} {..secretRef.name} {..volumeMounts[3].mountPath}"))
+            assertThat(get("pod/discovery-0", "{..env[*].name} {..secretRef.name} {.spec..volumeMounts[3].mountPath}"))
                     .isEqualTo("POD_IP JAVA_OPTS TZ proxy /dumps");
             assertThat(get(
                             "pod/discovery-0",

@@ -39,7 +39,10 @@ final class Credentials {
             write(name + "/jwks.json", tokens.get(name).jwks());
         }
         issue("gateway", "gateway", server(SERVICE_HOST));
-        issue("etcd", "etcd-server", server(FakeKubelet.ETCD_HOST));
+        issue(
+                "etcd",
+                "etcd-server",
+                CertificateSpec.server("CN=etcd").withoutNames().address(Cluster.HOST_ADDRESS));
         issue("etcd", "etcd", CertificateSpec.client("CN=rollcall", "urn:example:rollcall"));
         issue(
                 "peer",

@@ -1,7 +1,6 @@
 package io.rollcall.systemtests.distribution.helm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -27,15 +26,13 @@ final class Https {
 
     private Https() {}
 
-    /** Probes as the kubelet does: with HTTP/2, without SNI or verification, and with the pod's IP address as host. */
+    /** Returns whether a health check passes, without verifying the certificate. */
     static boolean probe(String url) throws InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                 .timeout(JvmSetup.TIMEOUT)
                 .build();
         try {
-            HttpResponse<Void> response = PROBER.send(request, HttpResponse.BodyHandlers.discarding());
-            assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
-            return response.statusCode() == 200;
+            return PROBER.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
         } catch (IOException notListening) {
             return false;
         }

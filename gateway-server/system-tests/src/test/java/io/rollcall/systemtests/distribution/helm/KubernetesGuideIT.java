@@ -2,14 +2,12 @@ package io.rollcall.systemtests.distribution.helm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.rollcall.server.testing.EtcdProcess;
-import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.Script.Result;
-import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,24 +21,39 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/guides/identity.md, and the operations in kubernetes.md, with both forms of the chart. A real
- * control plane enforces the "restricted" level and creates the pods, and a {@link FakeKubelet} runs them.
+ * Follows docs/guides/identity.md, and the operations in kubernetes.md, with both forms of the chart. The
+ * {@link Cluster} enforces the "restricted" level.
  */
 @Tag("long")
 class KubernetesGuideIT {
     /** The values that the guide does not use. */
     private static final String OTHER_VALUES = """
             imagePullSecrets: [name: registry]
-            javaOptions: -Dfirst=1 -Dsecond=2
-            persistence: {size: 10Gi, storageClass: fast}
+            persistence: {size: 10Gi, storageClass: local}
             service: {type: LoadBalancer, annotations: {example.org/internal: "true"}}
             podSecurityContext: {runAsUser: 1000640000, runAsGroup: 1000640000, fsGroup: 1000650000}
             podAnnotations: {example.org/team: platform}
             podLabels: {team: platform}
             priorityClassName: system-cluster-critical
-            nodeSelector: {pool: system}
+            nodeSelector: {kubernetes.io/os: linux}
             tolerations: [{key: system, operator: Exists}]
             affinity: {podAntiAffinity: {}}
+            """;
+
+    /** Stands in for the Prometheus Operator's definition, and accepts any content. */
+    private static final String SERVICE_MONITORS = """
+            apiVersion: apiextensions.k8s.io/v1
+            kind: CustomResourceDefinition
+            metadata: {name: servicemonitors.monitoring.coreos.com}
+            spec:
+              group: monitoring.coreos.com
+              scope: Namespaced
+              names: {kind: ServiceMonitor, plural: servicemonitors}
+              versions:
+                - name: v1
+                  served: true
+                  storage: true
+                  schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
             """;
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -49,18 +62,16 @@ class KubernetesGuideIT {
     private Path dir;
 
     private Shell shell;
-    private TestNetwork network;
-    private ControlPlane api;
-    private FakeKubelet kubelet;
+    private Cluster cluster;
     private Credentials credentials;
     private String values = "";
 
     @BeforeEach
     void prepareTheInstallation() throws Exception {
         shell = new Shell(dir);
-        network = closeLater(new TestNetwork());
-        api = closeLater(new ControlPlane(shell, network));
-        kubelet = closeLater(new FakeKubelet(api, network, dir.resolve("machine")));
+        cluster = closeLater(new Cluster(shell, Cluster.releasedImage()));
+        shell.run("kubectl create -f - <<END\n" + SERVICE_MONITORS + "END\n"
+                + "kubectl wait --for=condition=Established --timeout=80s crd --all");
         credentials = new Credentials(dir);
     }
 
@@ -89,7 +100,7 @@ class KubernetesGuideIT {
                 .replace("beta", "gamma");
         assertThatTheRestrictedLevelIsEnforced();
         assertThat(follow("Install the chart", 3)).contains(Credentials.SERVICE_HOST + ":8090");
-        Pod pod = kubelet.pod("rollcall-0");
+        Pod pod = gateway(0);
         Node node = credentials.node("alpha", "alpha", 1);
         assertThat(node.register(pod)).isEqualTo("registered");
         assertThatTheConsoleWorksUnderEachName(pod);
@@ -100,9 +111,11 @@ class KubernetesGuideIT {
         addATenant(pod);
         revokeANode(pod, node);
         node = rotateTheCa(pod, node);
-        assertThat(kubelet.started()).as("changed files restart no pod").containsExactly(pod);
+        assertThat(gateway(0)).as("changed files restart no pod").isSameAs(pod);
+        assertThat(pod.restarts()).isZero();
 
         pod = backUpAndRestore(node, credentials.node("alpha", "alpha/new", 9));
+        pod.awaitLog("Gateway ready");
         assertThat(pod.log()).as("a start with three namespaces").noneMatch(KubernetesGuideIT::isWarning);
 
         run("kubectl -n rollcall exec rollcall-0 -- rollcall-gateway reset-admin-password"
@@ -115,50 +128,46 @@ class KubernetesGuideIT {
         credentials.addLocalhost();
         createSecretsAndValues();
         EtcdProcess etcd = closeLater(EtcdProcess.startAt(
-                network.etcdAddress(), Files.createDirectory(dir.resolve("etcd-data")), credentials.etcd()));
-        String endpoint = FakeKubelet.ETCD_HOST + ":" + etcd.addresses().get(0).port();
+                Cluster.HOST_ADDRESS, Files.createDirectory(dir.resolve("etcd-data")), credentials.etcd()));
         follow("Run several gateways", 0);
         values = Guide.OWN_CA
                         .blocks("Run several gateways")
                         .get(1)
                         .replace("replicas: 3", "replicas: 2")
-                        .replaceFirst("\\[.*]", "[" + endpoint + "]")
+                        .replaceFirst("\\[.*]", "[" + etcd.endpoints() + "]")
                 + OTHER_VALUES
                 + values.replaceFirst("files:\n.*\n", "").replaceFirst("(?s)  namespaces:.*", "")
                 + "  cluster-grace: 1s\n  admin-token-sha256: " + AdminCli.TOKEN.sha256() + "\n";
         assertThatTheRestrictedLevelIsEnforced();
         follow("Install the chart", 3);
-        applyTheTenants(kubelet.pod("rollcall-0"));
+        applyTheTenants();
         Node node = credentials.node("alpha", "alpha", 1);
         assertThatEachGatewayAcceptsAWrite(node, credentials.node("alpha", "alpha", 2));
-        for (Pod pod : kubelet.started()) {
+        List<Pod> first = List.of(gateway(0), gateway(1));
+        for (Pod pod : first) {
             assertThatTheServiceMonitorCanScrape(pod);
         }
         assertThatNoGatewayWarned();
 
         values = values.replace("config:\n", "config:\n  node-timeout: 10m\n");
         follow(Guide.ENROLLMENT, "Upgrade", 0);
-        assertThat(kubelet.started()).as("node-timeout needs a restart").hasSize(4);
+        assertThat(first).as("node-timeout needs a restart").doesNotContain(gateway(0), gateway(1));
         assertThatEachGatewayAcceptsAWrite(
                 credentials.node("alpha", "alpha", 3), credentials.node("alpha", "alpha", 4));
-        assertThat(node.renewsLease(kubelet.pod("rollcall-1"))).isTrue();
-        assertThat(kubelet.started()).flatMap(Pod::log).noneMatch(line -> line.contains("stepped down"));
+        assertThat(node.renewsLease(gateway(1))).isTrue();
+        assertThat(cluster.seenPods()).flatMap(Pod::log).noneMatch(line -> line.contains("stepped down"));
 
         backUpAndRestore(node, credentials.node("alpha", "alpha", 9));
         assertThatTheProbesAllowForAnEtcdOutage(etcd, node);
     }
 
-    /** As with "kubectl port-forward", localhost leads to the gateway's pod. */
-    private void applyTheTenants(Pod pod) throws Exception {
+    private void applyTheTenants() throws Exception {
         List<String> blocks = Guide.OWN_CA.blocks("Run several gateways");
         Files.writeString(dir.resolve("trust/namespaces.yaml"), blocks.get(2));
         AdminCli cli =
                 AdminCli.create(dir, "https://localhost:8443", dir.resolve("gateway/ca.pem"), AdminCli.TOKEN.secret());
         Files.move(cli.adminFile(), dir.resolve("admin.json"));
-        String rollcall =
-                String.join(" ", pod.host().exec()) + " " + Distribution.tree().resolve("bin/rollcall");
-        assertThat(run("rollcall() { " + rollcall + " \"$@\"; }\n" + blocks.get(3)))
-                .contains("namespace alpha created");
+        assertThat(cluster.administer(blocks.get(3))).contains("namespace alpha created");
     }
 
     private void assertThatTheRestrictedLevelIsEnforced() throws Exception {
@@ -180,13 +189,12 @@ class KubernetesGuideIT {
     }
 
     private void assertThatTheServiceMonitorCanScrape(Pod pod) throws Exception {
-        JsonNode monitor =
-                new JsonMapper().readTree(run("kubectl -n rollcall get servicemonitor rollcall -o jsonpath={.spec}"));
+        JsonNode monitor = cluster.get("rollcall", "servicemonitor/rollcall").get("spec");
         String selector = monitor.at("/selector/matchLabels")
                 .toString()
                 .replaceAll("[{}\"]", "")
-                .replace(":", "%3D");
-        JsonNode services = api.get("services?labelSelector=" + selector).get("items");
+                .replace(":", "=");
+        JsonNode services = cluster.get("rollcall", "services -l " + selector).get("items");
         assertThat(services).as("each pod is scraped once").hasSize(1);
         assertThat(services.at("/0/metadata/labels")
                         .path(monitor.get("jobLabel").asText())
@@ -203,12 +211,15 @@ class KubernetesGuideIT {
     }
 
     private String secret(JsonNode selector) throws Exception {
-        JsonNode data = api.get("secrets/" + selector.get("name").asText()).get("data");
+        JsonNode data = cluster.get(
+                        "rollcall", "secrets/" + selector.get("name").asText())
+                .get("data");
         return new String(data.get(selector.get("key").asText()).binaryValue(), UTF_8);
     }
 
     private void assertThatNoGatewayWarned() {
-        for (Pod pod : kubelet.started()) {
+        for (Pod pod : cluster.seenPods()) {
+            pod.awaitLog("Gateway ready");
             assertThat(pod.log())
                     .anyMatch(line -> line.startsWith("{") && line.contains("\"INFO\""))
                     .noneMatch(KubernetesGuideIT::isWarning);
@@ -225,7 +236,7 @@ class KubernetesGuideIT {
         assertThat(node.isAdmitted(pod)).isFalse();
         values += Guide.OWN_CA.blocks("Add a tenant on Kubernetes").get(0);
         follow("Add a tenant on Kubernetes", 1);
-        kubelet.until(() -> node.isAdmitted(pod));
+        await().until(() -> node.isAdmitted(pod));
         assertThat(follow("Add a tenant on Kubernetes", 2)).doesNotContainIgnoringCase("warning");
     }
 
@@ -234,7 +245,7 @@ class KubernetesGuideIT {
         assertThat(revoked.isAdmitted(pod)).isTrue();
         credentials.revokeInAlpha(revoked);
         follow("Revoke a node on Kubernetes", 0);
-        kubelet.until(() -> !revoked.isAdmitted(pod));
+        await().until(() -> !revoked.isAdmitted(pod));
         assertThat(bystander.renewsLease(pod)).isTrue();
     }
 
@@ -242,10 +253,10 @@ class KubernetesGuideIT {
     private Node rotateTheCa(Pod pod, Node old) throws Exception {
         Node renewed = credentials.node("alpha", "alpha/new", old.id());
         follow("Rotate a CA on Kubernetes", 0);
-        kubelet.until(() -> renewed.isAdmitted(pod));
+        await().until(() -> renewed.isAdmitted(pod));
         assertThat(old.renewsLease(pod)).isTrue();
         follow("Rotate a CA on Kubernetes", 1);
-        kubelet.until(() -> !old.isAdmitted(pod));
+        await().until(() -> !old.isAdmitted(pod));
         assertThat(renewed.renewsLease(pod)).isTrue();
         return renewed;
     }
@@ -253,22 +264,41 @@ class KubernetesGuideIT {
     /** Returns the first gateway's new pod. */
     private Pod backUpAndRestore(Node registered, Node later) throws Exception {
         follow(Guide.ENROLLMENT, "Back up", 0);
-        later.register(kubelet.pod("rollcall-0"));
+        later.register(gateway(0));
         List<String> blocks = Guide.ENROLLMENT.blocks("Restore");
+        String abandoned = values;
+        String revision = run("helm -n rollcall get metadata rollcall | sed -n 's/^REVISION: //p'");
         values = values.contains("endpoints:") ? values.replace("config:\n", blocks.get(1)) : blocks.get(0) + values;
         follow(Guide.ENROLLMENT, "Restore", 2);
         follow(Guide.ENROLLMENT, "Restore", 3);
-        Pod pod = kubelet.pod("rollcall-0");
+        Pod pod = gateway(0);
+        assertThatTheAbandonedStoreStaysClosed(abandoned, revision);
+        assertThat(gateway(0)).isSameAs(pod);
         assertThat(registered.list(pod)).contains(registered.id()).doesNotContain(later.id());
-        kubelet.until(() -> registered.renewsLease(pod));
+        await().until(() -> registered.renewsLease(pod));
         return pod;
+    }
+
+    private void assertThatTheAbandonedStoreStaysClosed(String oldValues, String oldRevision) throws Exception {
+        Files.writeString(dir.resolve("old.yaml"), Cluster.adapt(oldValues));
+        JsonNode current = cluster.get("rollcall", "configmap/rollcall").get("data");
+        for (String command : List.of("upgrade rollcall ./chart -f old.yaml", "rollback rollcall " + oldRevision)) {
+            Result refused = shell.attempt("helm -n rollcall " + command);
+            assertThat(refused.exit()).as(command).isNotZero();
+            assertThat(refused.output()).contains("a restore has replaced it");
+            assertThat(cluster.get("rollcall", "configmap/rollcall").get("data"))
+                    .isEqualTo(current);
+        }
+        // The refused rollback blocks upgrades until the guide's command has cleared it.
+        follow(Guide.ENROLLMENT, "Upgrade", 1);
+        follow(Guide.ENROLLMENT, "Upgrade", 0);
     }
 
     /** Only one gateway owns the namespace, so the other gateway must forward its write. */
     private void assertThatEachGatewayAcceptsAWrite(Node first, Node second) throws Exception {
-        List<Pod> pods = List.of(kubelet.pod("rollcall-0"), kubelet.pod("rollcall-1"));
+        List<Pod> pods = List.of(gateway(0), gateway(1));
         for (Pod pod : pods) {
-            kubelet.until(() -> scrape(pod).contains("rollcall_cluster_peers{status=\"reachable\"} 1"));
+            await().until(() -> scrape(pod).contains("rollcall_cluster_peers{status=\"reachable\"} 1"));
         }
         assertThat(first.register(pods.get(0))).isEqualTo("registered");
         assertThat(second.register(pods.get(1))).isEqualTo("registered");
@@ -279,22 +309,25 @@ class KubernetesGuideIT {
 
     private void assertThatTheProbesAllowForAnEtcdOutage(EtcdProcess etcd, Node node) throws Exception {
         etcd.members().get(0).kill();
-        Pod running = kubelet.pod("rollcall-0");
-        kubelet.until(() -> !Https.probe("https://" + running.address() + ":8443/readyz"));
+        Pod running = gateway(0);
+        await().until(() -> !Https.probe("https://" + running.address() + ":8443/readyz"));
+
+        run("kubectl -n rollcall delete pod rollcall-1");
+        Pod waiting = gateway(1);
+        assertThat(waiting.passes("livenessProbe")).isTrue();
+        assertThat(waiting.passes("readinessProbe")).isFalse();
         assertThat(running.passes("readinessProbe"))
                 .as("a running gateway stays in the Service")
                 .isTrue();
         assertThat(node.list(running)).contains(node.id());
 
-        Pod deleted = kubelet.pod("rollcall-1");
-        run("kubectl -n rollcall delete pod rollcall-1 && kubectl -n rollcall wait --for=create pod/rollcall-1");
-        Pod waiting = kubelet.pod("rollcall-1");
-        assertThat(waiting).isNotSameAs(deleted);
-        kubelet.until(() -> waiting.passes("startupProbe"));
-        assertThat(waiting.passes("livenessProbe")).isTrue();
-        assertThat(waiting.passes("readinessProbe")).isFalse();
         etcd.members().get(0).start();
-        kubelet.until(() -> waiting.passes("readinessProbe"));
+        run("kubectl -n rollcall wait --for=condition=Ready --timeout=170s pod/rollcall-1");
+        assertThat(waiting.restarts()).isZero();
+    }
+
+    private Pod gateway(int ordinal) throws Exception {
+        return cluster.pod("rollcall", "rollcall-" + ordinal);
     }
 
     private String scrape(Pod pod) throws Exception {
@@ -310,8 +343,8 @@ class KubernetesGuideIT {
     }
 
     private String run(String script) throws Exception {
-        Files.writeString(dir.resolve("values.yaml"), values);
-        return kubelet.during(() -> shell.run(kubelet.execFunction() + script));
+        Files.writeString(dir.resolve("values.yaml"), Cluster.adapt(values));
+        return shell.run(script);
     }
 
     private String read(String file) throws IOException {

@@ -1,0 +1,110 @@
+{{- /*
+A hook that refuses an upgrade or a rollback before it changes anything. A running gateway ignores an invalid
+configuration file, so the mistake would otherwise appear only when its pod is replaced.
+
+A rollback renders no templates, but runs the hook of the revision to which it returns. That hook therefore reads the
+current store from the release's ConfigMap. Only an upgrade into maintenance may select another store.
+*/ -}}
+{{- $name := printf "%s-check" (include "rollcall.name" .) -}}
+{{- /* With the gateways' name as a label, the Services would send requests to this pod. */ -}}
+{{- $labels := merge (dict "app.kubernetes.io/name" "rollcall-check") (include "rollcall.labels" . | fromYaml) -}}
+{{- $events := ternary "pre-rollback" "pre-upgrade,pre-rollback" .Values.maintenance -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- toYaml $labels | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ $events }}
+    helm.sh/hook-weight: "-1"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  gateway.yaml: |
+    {{- include "rollcall.config" . | nindent 4 }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- toYaml $labels | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ $events }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  # A pod whose Secret or image is missing never starts. End the Job before Helm's default timeout of five minutes.
+  activeDeadlineSeconds: 270
+  # Helm keeps a failed Job for its log, even after the release is uninstalled.
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      labels:
+        {{- merge (dict) $labels .Values.podLabels | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      restartPolicy: Never
+      {{- /* An account that this revision creates does not exist yet. Another account may have image pull secrets. */}}
+      {{- if not .Values.serviceAccount.create }}
+      serviceAccountName: {{ include "rollcall.serviceAccountName" . | quote }}
+      {{- end }}
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      {{- include "rollcall.podSecurityContext" . | nindent 6 }}
+      {{- range $key, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" }}
+      {{- if $value }}
+      {{- dict $key $value | toYaml | nindent 6 }}
+      {{- end }}
+      {{- end }}
+      {{- with .Values.affinity.nodeAffinity }}
+      affinity:
+        nodeAffinity:
+          {{- toYaml . | nindent 10 }}
+      {{- end }}
+      containers:
+        - name: check
+          {{- include "rollcall.container" . | nindent 10 }}
+          env:
+            # Argo CD runs this hook before the first installation too, when there is no ConfigMap and no store.
+            - name: CURRENT_STORE
+              valueFrom:
+                configMapKeyRef: {name: {{ include "rollcall.name" . }}, key: store, optional: true}
+            {{- include "rollcall.env" . | nindent 12 }}
+          command:
+            - sh
+            - -euc
+            - |
+              if [ "${CURRENT_STORE:-$1}" != "$1" ]; then
+                echo "The release uses the store $CURRENT_STORE, but this revision selects $1."
+                echo "That store is empty, or a restore has replaced it. Keep the current value in values.yaml, and"
+                echo "apply your other changes with 'helm upgrade'. To change the store, also set maintenance=true."
+              elif shift && "$@"; then
+                exit 0
+              fi
+              echo "Nothing was changed. If this was a rollback, Helm blocks upgrades until you roll back to the"
+              echo "revision that 'helm history' lists as deployed."
+              exit 1
+            - check
+            - {{ include "rollcall.store" . | quote }}
+            - rollcall-gateway
+            - check-config
+            - --config=/etc/rollcall/gateway.yaml
+            {{- if .Values.etcd.endpoints }}
+            - --advertise-host=$(POD_IP)
+            {{- end }}
+          resources:
+            # The check compares the quotas with the heap, which follows the memory limit, but it needs little memory.
+            requests: {cpu: 10m, memory: 128Mi}
+            limits:
+              {{- toYaml .Values.resources.limits | nindent 14 }}
+      volumes:
+        - name: data
+          emptyDir: {}
+        {{- include "rollcall.volumes" (list . $name) | nindent 8 }}
