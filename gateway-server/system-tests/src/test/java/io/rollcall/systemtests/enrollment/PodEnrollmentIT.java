@@ -203,8 +203,8 @@ class PodEnrollmentIT {
         for (EnrollmentClient other : others) {
             assertThat(send(other, forged).body()).isEqualTo(refused.body());
         }
-        for (String stranger : List.of("not a token", tokenWith("sub", "system:serviceaccount:shop:backend"))) {
-            assertThat(send(newKey(), stranger).body()).isEqualTo(refused.body());
+        for (String unrelated : List.of("not a token", tokenWith("sub", "system:serviceaccount:shop:backend"))) {
+            assertThat(send(newKey(), unrelated).body()).isEqualTo(refused.body());
         }
         configure(IssuanceRules.DEFAULT);
     }
