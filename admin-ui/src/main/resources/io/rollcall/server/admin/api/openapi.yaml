@@ -95,7 +95,7 @@ paths:
         CRL, a change of kind and an imported namespace are refused with 409. The body may have 9 MiB. Requires an
         administrator of all namespaces. A team's administrator may apply its managed namespaces, in 16 KiB, without
         quotas or a Kubernetes rule. A namespace keeps its team. Removing or changing a Kubernetes rule does not revoke its pods, whose
-        credentials work for up to an hour.
+        credentials work until they expire.
       parameters:
         - {name: dry_run, in: query, schema: {type: boolean}, description: Validates and changes nothing.}
         - {name: trust_only, in: query, schema: {type: boolean}, description: Changes only trust and the Kubernetes rule. Creates nothing.}
@@ -899,7 +899,7 @@ components:
           oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
           description: >-
             Replaces the whole rule. Null removes the rule. Pods that no longer match cannot renew, but their
-            credentials work for up to an hour unless you revoke their nodes.
+            credentials work until they expire, unless you revoke their nodes.
     NamespaceSettings:
       type: object
       allOf: [{$ref: "#/components/schemas/SettingChanges"}]
@@ -925,7 +925,7 @@ components:
           oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
           description: >-
             Replaces the whole rule. Null removes the rule. Pods that no longer match cannot renew, but their
-            credentials work for up to an hour unless you revoke their nodes.
+            credentials work until they expire, unless you revoke their nodes.
     KubernetesRule:
       description: Lets the pods of one StatefulSet enroll with their service account's token.
       type: object
