@@ -51,9 +51,10 @@ spec:
       {{- end }}
     spec:
       restartPolicy: Never
-      {{- /* An account that this revision creates does not exist yet. Another account may have image pull secrets. */}}
-      {{- if not .Values.serviceAccount.create }}
-      serviceAccountName: {{ include "rollcall.serviceAccountName" . | quote }}
+      {{- /* Images and volumes may require the gateways' account, but one that this revision creates is missing. */}}
+      {{- $account := include "rollcall.serviceAccountName" . }}
+      {{- if or (not .Values.serviceAccount.create) (lookup "v1" "ServiceAccount" .Release.Namespace $account) }}
+      serviceAccountName: {{ $account | quote }}
       {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -63,7 +64,7 @@ spec:
       {{- dict $key $value | toYaml | nindent 6 }}
       {{- end }}
       {{- end }}
-      {{- with .Values.affinity.nodeAffinity }}
+      {{- with (.Values.affinity).nodeAffinity }}
       affinity:
         nodeAffinity:
           {{- toYaml . | nindent 10 }}
@@ -89,7 +90,7 @@ spec:
                 exit 0
               fi
               echo "Nothing was changed. If this was a rollback, Helm blocks upgrades until you roll back to the"
-              echo "revision that 'helm history' lists as deployed."
+              echo "revision that 'helm history' lists as deployed, with --no-hooks."
               exit 1
             - check
             - {{ include "rollcall.store" . | quote }}
@@ -103,7 +104,7 @@ spec:
             # The check compares the quotas with the heap, which follows the memory limit, but it needs little memory.
             requests: {cpu: 10m, memory: 128Mi}
             limits:
-              {{- toYaml .Values.resources.limits | nindent 14 }}
+              {{- toYaml (.Values.resources).limits | nindent 14 }}
       volumes:
         - name: data
           emptyDir: {}

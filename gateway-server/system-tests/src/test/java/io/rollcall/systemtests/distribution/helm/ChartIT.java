@@ -135,6 +135,12 @@ class ChartIT {
     }
 
     @Test
+    void theCheck_acceptsValuesThatAreNull() throws Exception {
+        assertThat(render("Job", "{affinity: null, resources: null}").at("/spec/template/spec/containers"))
+                .hasSize(1);
+    }
+
+    @Test
     void nodeService_keepsAnUnreadyGateway_onlyIfThereIsNoOther() throws Exception {
         assertThat(render("Service", "{}").at("/spec/publishNotReadyAddresses")).hasToString("true");
         assertThat(render("Service", ETCD).at("/spec/publishNotReadyAddresses")).hasToString("false");
