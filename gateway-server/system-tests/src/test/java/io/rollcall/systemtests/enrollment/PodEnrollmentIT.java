@@ -241,6 +241,10 @@ class PodEnrollmentIT {
             assertThat(newKey().send(cutOff.gateway(), PROOF, token("web-1", "b", 0))
                             .error())
                     .isEqualTo("unavailable");
+            assertThat(new EnrollmentClient("created-elsewhere")
+                            .send(cutOff.gateway(), PROOF, token("web-1", "b", 0))
+                            .error())
+                    .isEqualTo("unavailable");
         }
     }
 

@@ -220,8 +220,20 @@ public record Enroller(
      */
     private Proven pod(String name, String serviceAccountToken, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
-        ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(PodEnrollment::unverified);
-        PodToken token = podEnrollment.verify(namespace, serviceAccountToken);
+        ManagedNamespace namespace;
+        PodToken token;
+        try {
+            namespace = state.namespaces().find(name).orElseThrow(PodEnrollment::unverified);
+            token = podEnrollment.verify(namespace, serviceAccountToken);
+        } catch (EnrollmentRefusedException refusal) {
+            // A refusal is final, but the rule may just have been stored at another gateway.
+            requireCurrentState();
+            if (!limits.mayLookUp()) {
+                throw refusal;
+            }
+            namespace = state.namespaces().findLatest(name).orElseThrow(PodEnrollment::unverified);
+            token = podEnrollment.verify(namespace, serviceAccountToken);
+        }
         attempt.detail("pod", token.pod().name());
         attempt.detail("pod_uid", token.pod().uid());
         accept(namespace, attempt);
