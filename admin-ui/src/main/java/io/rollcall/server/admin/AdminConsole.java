@@ -338,19 +338,19 @@ public final class AdminConsole implements AutoCloseable {
 
     /**
      * Returns the address at which browsers reach the console. A proxy at {@code console-url} may have a certificate of
-     * its own, unless nodes connect to the same port, which requires that the proxy passes TLS through.
+     * its own, unless the URL names the gateway's own console port, or the port to which nodes connect. The latter
+     * requires that the proxy passes TLS through.
      *
      * @param nodes the address at which nodes reach the gateway
      * @param hasConsoleCertificate tests whether clients of a host receive {@code console-certificate}
      */
     ConsoleAddress externalAddress(HostPort nodes, Predicate<String> hasConsoleCertificate) {
-        Optional<String> proxy = settings.get(Setting.CONSOLE_URL).map(URI::getAuthority);
-        boolean reachesGateway = proxy.isEmpty()
-                || nodes.toString().equalsIgnoreCase(proxy.get())
-                || nodes.toString().equalsIgnoreCase(proxy.get() + ":443");
-        return new ConsoleAddress(
-                proxy.orElse(HostPort.text(nodes.host(), port())),
-                reachesGateway && !hasConsoleCertificate.test(nodes.host()));
+        String own = HostPort.text(nodes.host(), port());
+        String authority =
+                settings.get(Setting.CONSOLE_URL).map(URI::getAuthority).orElse(own);
+        boolean reachesGateway = Stream.of(own, nodes.toString())
+                .anyMatch(known -> known.equalsIgnoreCase(authority) || known.equalsIgnoreCase(authority + ":443"));
+        return new ConsoleAddress(authority, reachesGateway && !hasConsoleCertificate.test(nodes.host()));
     }
 
     /**

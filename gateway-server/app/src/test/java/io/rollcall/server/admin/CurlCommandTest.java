@@ -2,6 +2,7 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.testing.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ class CurlCommandTest {
             gateway.example     |                         | true  | true
             gateway.example     | https://console.example | false | false
             gateway.example     | https://gateway.example | false | false
+            gw.example          | https://gw.example:PORT | false | true
             gateway.example:443 | https://gateway.example | false | true
             localhost:443       | https://localhost       | true  | false
             """)
@@ -32,7 +34,9 @@ class CurlCommandTest {
             String nodes, String consoleUrl, boolean hasConsoleCertificate, boolean namesCa) throws Exception {
         Map<String, String> options = new HashMap<>(Map.of("public-addresses", nodes));
         if (consoleUrl != null) {
-            options.put("console-url", consoleUrl);
+            String port = Integer.toString(TestPorts.reserve());
+            options.put("console-port", port);
+            options.put("console-url", consoleUrl.replace("PORT", port));
         }
         if (hasConsoleCertificate) {
             Certificates files = Certificates.writeTo(Files.createDirectory(directory.resolve("console")), "EC");
