@@ -121,7 +121,8 @@ class OutsideProjectTest(GatewayCase):
         self.assertEqual([0, 0, []], [first.wait(TIMEOUT), second.wait(TIMEOUT), operator.nodes()])
 
     def test_python_example_of_the_main_readme(self):
-        (self.directory / "join.py").write_text(code_blocks(ROOT / "README.md", "Form a cluster")[-1])
+        (program,) = (it for it in code_blocks(ROOT / "README.md", "Form a cluster") if "from rollcall import" in it)
+        (self.directory / "join.py").write_text(program)
         self.shared().administer("", name="readme")
         token = self.shared().administer("/readme/join-tokens")["token"]
         command = f"env ROLLCALL_JOIN_TOKEN='{token}' ROLLCALL_CREDENTIALS=enrolled {sys.executable} -u join.py"

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's etcd example with default settings, on a gateway's host and three others. */
+/** Pastes the README's installation, Java example and etcd example into shells on a gateway's host and three others. */
 @Tag("long")
 @Timeout(900)
 class ReadmeClusterIT {
@@ -31,7 +31,7 @@ class ReadmeClusterIT {
     private final List<ChildProcess> terminals = new ArrayList<>();
 
     @Test
-    void theEtcdExample_formsOneClusterOnThreeHosts() throws Exception {
+    void theBlocks_installAGateway_andFormAJavaClusterAndAnEtcdCluster() throws Exception {
         try (TestNetwork network = new TestNetwork()) {
             try {
                 follow(network.add(), List.of(network.add(), network.add(), network.add()));
@@ -42,8 +42,27 @@ class ReadmeClusterIT {
     }
 
     private void follow(Host gateway, List<Host> members) throws Exception {
-        String serve = block("rollcall-gateway init").split("&\n", 2)[0];
-        open(gateway, serve.replace("$(hostname -f)", gateway.address())).awaitLine("Gateway ready");
+        // The test's hosts have no names.
+        String install = block("rollcall-gateway init").replace("$(hostname -f)", gateway.address());
+        open(gateway, install + "echo installed; wait").awaitLine("installed");
+        formJavaCluster(gateway);
+        formEtcdCluster(gateway, members);
+    }
+
+    private void formJavaCluster(Host gateway) throws IOException {
+        Path home = dir.resolve(gateway.address());
+        Files.createSymbolicLink(home.resolve("gateway-client"), Checkout.path("gateway-client"));
+        Files.writeString(
+                home.resolve("JoinCluster.java"), readme().split("```java\n", 2)[1].split("```", 2)[0]);
+
+        ChildProcess nodes = open(gateway, block("JoinCluster.java") + "wait");
+        nodes.awaitLine("node 1 is ready");
+        nodes.awaitLine("node 2 is ready");
+        assertThat(nodes.lines()).containsOnlyOnce("bootstrap the cluster");
+        nodes.kill();
+    }
+
+    private void formEtcdCluster(Host gateway, List<Host> members) throws Exception {
         String token = Pattern.compile("\\S{60,}")
                 .matcher(run(gateway, block("--node-ids 1-3")))
                 .results()
@@ -53,17 +72,20 @@ class ReadmeClusterIT {
 
         List<ChildProcess> supervisors = new ArrayList<>();
         for (Host member : members) {
-            supervisors.add(open(member, block("rollcall run").replace("JOIN-TOKEN", token)));
+            supervisors.add(open(member, "export ROLLCALL_JOIN_TOKEN='" + token + "'\n" + block("rollcall run")));
         }
         supervisors.forEach(supervisor -> supervisor.awaitLine("rollcall: the check passed"));
 
-        String query = block("client-files") + "etcdctl --endpoints https://ADDRESS:2379 member list";
-        assertThat(run(members.get(0), query.replace("ADDRESS", members.get(2).address())))
+        assertThat(run(members.get(2), block("client-files") + "etcdctl member list"))
                 .contains("greeting\nhello", "started, node-1", "started, node-2", "started, node-3");
     }
 
+    private static String readme() throws IOException {
+        return Files.readString(Checkout.path("README.md"));
+    }
+
     private static String block(String containing) throws IOException {
-        return GuideText.blocks(Files.readString(Checkout.path("README.md"))).stream()
+        return GuideText.blocks(readme()).stream()
                 .filter(block -> block.contains(containing))
                 .findFirst()
                 .orElseThrow();
