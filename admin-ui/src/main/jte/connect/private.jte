@@ -1,6 +1,7 @@
 @import io.rollcall.server.admin.connect.PrivateSection
 @param PrivateSection model
-<%-- The controls of this form are in connect/form.jte, because a refresh shows or hides them when the user selects another namespace. --%>
+<%-- The visible controls of this form are in connect/form.jte. They are part of the refreshed content, because they
+     appear or disappear when the user selects another namespace. --%>
 <form id="create-token" method="post" action="/connect" data-location="${model.location()}" hidden><input type="hidden" name="csrf" value="${model.csrf()}"></form>
 @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif
 @if(!model.command().isEmpty())

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * An administrator's change to an account, a team or an API token. The audit log keeps these actions in their own chain, so
- * that no tenant can displace their records.
+ * An administrator's change to an account, a team or an API token. The audit log keeps these records in a separate
+ * chain, so that a tenant who causes many other events cannot push them out of the log.
  */
 public enum AccountChange {
     ADD_ACCOUNT,

@@ -337,9 +337,12 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Returns the address at which browsers reach the console. A proxy at {@code console-url} may have a certificate of
-     * its own, unless the URL names the gateway's own console port, or the port to which nodes connect. The latter
-     * requires that the proxy passes TLS through.
+     * Returns the address at which browsers reach the console, and whether they receive the gateway's own certificate
+     * there.
+     *
+     * <p>If {@code console-url} is set, it may name a proxy that has its own certificate. The URL is known to reach the
+     * gateway's TLS server only if it names the console's own port, or the address to which nodes connect. A proxy at
+     * the nodes' address has to pass TLS through.
      *
      * @param nodes the address at which nodes reach the gateway
      * @param hasConsoleCertificate tests whether clients of a host receive {@code console-certificate}
@@ -375,8 +378,9 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Returns whether a user or API token at another gateway has the operator role in the namespace.
-     * Always true for an OIDC user, whose roles are stored only in the user's session.
+     * Returns whether the user or API token behind a forwarded action has the operator role in the namespace. The
+     * result is always true for an OIDC user, whose roles are stored only in the session that the forwarding gateway
+     * has checked.
      */
     public boolean mayOperate(String user, String namespace) {
         return (Sessions.isOidcUser(user) && !CallerNames.isOwnedToken(user))
@@ -394,7 +398,8 @@ public final class AdminConsole implements AutoCloseable {
      */
     public void removeRoles(String namespace, List<RecordStore.Change> conditions) throws IOException {
         accounts.removeRoles(namespace, conditions);
-        // The sessions come first, because an OIDC user could otherwise still copy the role into a new token.
+        // Remove the role from sessions before tokens. In the opposite order, an OIDC user could copy the role from an
+        // open session into a new token after the tokens had been cleaned up.
         sessions.removeRoles(namespace, conditions);
         tokens.removeRoles(namespace, conditions);
     }

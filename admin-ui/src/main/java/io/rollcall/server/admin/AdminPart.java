@@ -81,7 +81,10 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                     new IncidentRecorder(base, cluster, tenants.incidents(), tenants.observedTime(), tenants.mutes()));
         }
 
-        /** Open pages are notified last, so that they find the change in the history and the events. */
+        /**
+         * Returns the listeners in the order of notification. {@code changes} makes open pages refresh, so it comes
+         * last, when the history and the events already contain the change.
+         */
         public List<RegistryListener> all() {
             return List.of(lastHour, events, incidents, changes);
         }
@@ -202,7 +205,10 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         base.watchdog().watch(console.broadcaster().threadHeartbeat());
     }
 
-    /** Raises or clears the alarm about gateway tokens that will soon expire. Tenants renew theirs. Never blocks. */
+    /**
+     * Raises the alarm while one of the gateway's own API tokens is about to expire, and clears it otherwise. Personal
+     * and team tokens are left to their owners. Never blocks.
+     */
     private static void reportExpiry(ApiTokens tokens, Alarms alarms) {
         Optional<ApiToken> next = tokens.list(token -> token.owner().isGateway() && tokens.expiresSoon(token)).stream()
                 .map(ApiTokens.Listed::token)

@@ -26,8 +26,8 @@ public final class CallerNames {
     }
 
     /**
-     * Returns the user or team that owns a token, and any other caller unchanged. Limits apply to this name, because a
-     * tenant could otherwise multiply them by creating tokens (I4).
+     * Returns the user or team that owns a personal or team token. Any other caller's name is returned unchanged.
+     * Limits are counted under this name, so that a tenant cannot multiply its limits by creating more tokens (I4).
      */
     public static String principal(String caller) {
         return isOwnedToken(caller) ? caller.substring(0, caller.indexOf(SEPARATOR)) : caller;

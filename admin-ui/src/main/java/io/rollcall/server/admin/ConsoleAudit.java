@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ConsoleAudit(Audit audit, Clock clock) {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
-    /** The budget for each type of event that a signed-in user can repeat at will. */
+    /** Limits the audit records for each type of event that a signed-in user can cause as often as they like. */
     private static final AuditRateLimiter.Budget USER_BUDGET =
             new AuditRateLimiter.Budget(30, 1.0 / 60, Duration.ofMinutes(1));
 
@@ -127,7 +127,8 @@ public record ConsoleAudit(Audit audit, Clock clock) {
     public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {
         AuditRateLimiter.Budget budget = user.isEmpty() ? REFUSAL_BUDGET : USER_BUDGET;
         if (reason == RefusalReason.FAILED) {
-            // A failure corrects an earlier "accepted" record, so it is never suppressed. The console limits actions.
+            // The log already shows this action as accepted, so the record of its failure bypasses the rate limit.
+            // These records cannot flood the log, because the console limits the actions themselves.
             audit.trail().enqueue(permitted(user, address, action).refused(reason.name()));
         } else if (audit.limiter()
                 .tryAcquire(
@@ -140,7 +141,11 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         }
     }
 
-    /** Only permitted actions go to the chains of accounts and teams, because any user can cause a refusal. */
+    /**
+     * Builds the record of an action that the user was permitted to perform, and assigns it to the audit chain for
+     * account changes or to the team's chain, if one applies. Refused requests stay out of those chains, because any
+     * user could fill them with refusals.
+     */
     private AuditEvent permitted(String user, String address, UserAction action) {
         AuditEvent event = event(user, address, action);
         if (AccountChange.includes(action.name())) {

@@ -61,8 +61,9 @@ public record AccessFields(List<Row> rows) {
     /**
      * Returns the field values for existing roles, with the highest role first.
      *
-     * @param access roles {@linkplain AdminFacade#withoutDeletedTeams without deleted teams}. The form contains only
-     *     names, so saving it would otherwise move a role to a new team of the same name.
+     * @param access roles {@linkplain AdminFacade#withoutDeletedTeams without deleted teams}. The form identifies teams
+     *     only by name. If it showed a role in a deleted team, saving it would grant that role in a new team of the
+     *     same name.
      */
     static AccessFields of(RoleBindings access) {
         List<Row> rows = new ArrayList<>();

@@ -27,7 +27,10 @@ public record Account(
         @Nullable Instant passwordExpiresAt,
         @Nullable String passwordLocation) {
 
-    /** Returns a copy with other roles. It keeps the versions, so it must not be stored. */
+    /**
+     * Returns a copy with other roles, for display. The copy must not be stored, because a change of roles needs a new
+     * {@link #version} to end the account's sessions.
+     */
     Account showing(RoleBindings roles) {
         return new Account(name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation);
     }

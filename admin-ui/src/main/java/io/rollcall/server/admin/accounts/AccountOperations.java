@@ -54,7 +54,10 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
         return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, conditions(ctx))));
     }
 
-    /** Returns the credentials that a user may still hold if the account keeps only the given roles. */
+    /**
+     * Returns the credentials that the user may still hold after the account is reduced to the {@code remaining} roles,
+     * so that the administrator can revoke them.
+     */
     List<IssuedCredential> credentials(Context ctx, Account account, RoleBindings remaining) {
         return IssuedCredential.of(
                 account, remaining, tokens.all(), Viewer.of(ctx).facade(), clock.instant());

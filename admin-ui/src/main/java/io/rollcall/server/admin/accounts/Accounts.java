@@ -229,7 +229,8 @@ public final class Accounts {
             Account changed = edit.apply(old);
             List<Change> required = new ArrayList<>(conditions);
             if (isManager(old) && !isManager(changed)) {
-                // Without this condition, two gateways could each remove one of the last two managers.
+                // The write also requires that another account can still manage accounts. Without this condition, two
+                // gateways could each remove one of the last two such accounts at the same time.
                 Account remaining = otherManager(old).orElseThrow(WriteConflictException::new);
                 required.add(accounts.condition(remaining.name(), Accounts::isManager));
             }

@@ -29,7 +29,9 @@ public final class AdministratorReset {
     private final Accounts accounts;
     private final ConsoleAudit audit;
 
-    /** Prevents a request from being applied repeatedly if its file cannot be deleted. */
+    /**
+     * The password hash of the last request. It keeps a request whose file cannot be deleted from being applied again.
+     */
     private String lastHash = "";
 
     public AdministratorReset(ResetRequest request, Accounts accounts, ConsoleAudit audit) {

@@ -23,7 +23,7 @@ public record ApiToken(
         return createdAt.toString();
     }
 
-    /** Returns the name that stands for the token where a user's name is expected. */
+    /** Returns the name under which the token appears as a caller, for example in the audit log. */
     public String userName() {
         return owner.isGateway() ? USER_PREFIX + name : qualifiedName();
     }

@@ -27,9 +27,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores API tokens, keyed by the SHA-256 hashes of their secrets. All queries return tokens with their current roles,
- * and omit those that have ended with their {@link TokenOwner}. Expired tokens remain listed for 30 days, unless a new
- * token needs their name or their place. Thread-safe.
+ * Stores API tokens, keyed by the SHA-256 hashes of their secrets. Thread-safe.
+ *
+ * <p>All queries return tokens with their current roles. They omit tokens that have ended because their
+ * {@link TokenOwner} was removed or has changed. An expired token remains listed for 30 days, but is removed earlier if
+ * a new token needs its name, or if the owner has reached the maximum number of tokens.
  *
  * <pre>
  *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 hash ─▶ stored record (name, owner, roles, expiry time)
@@ -42,10 +44,15 @@ public final class ApiTokens {
 
     private static final Duration EXPIRED_RETENTION = Duration.ofDays(30);
 
-    /** Applies to each user and each team, because tenants create these tokens themselves (I4). */
+    /**
+     * The maximum number of tokens per user or team. Tenants create these themselves, and must not fill the store (I4).
+     */
     private static final int MAX_PER_OWNER = 20;
 
-    /** Each creation removes up to this many old records, which bounds both its work and the number of records. */
+    /**
+     * The maximum number of long-expired tokens that the creation of one token removes. This keeps each creation fast,
+     * and still removes old records faster than new ones are added.
+     */
     private static final int MAX_COLLECTED = 10;
 
     private final RecordStore store;
@@ -58,7 +65,8 @@ public final class ApiTokens {
     /**
      * A token in a list.
      *
-     * @param lastUse up to an hour before the token's latest request, or empty if it has sent none
+     * @param lastUse the time of the token's latest request, which may be up to an hour out of date, or empty if the
+     *     token has never been used
      */
     public record Listed(String key, ApiToken token, Optional<Instant> lastUse) {}
 
@@ -82,7 +90,7 @@ public final class ApiTokens {
         return secret.startsWith(PREFIX);
     }
 
-    /** Looks up a token by its secret. Returns empty if the token is unknown, has expired or has ended. */
+    /** Looks up a token by its secret. Returns empty if the token is unknown, has expired, or has lost its owner. */
     public Optional<ApiToken> find(String secret) {
         return tokens.get(Secrets.fingerprint(secret)).flatMap(this::ifValid);
     }
@@ -98,8 +106,10 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns the write conditions that hold until the token with this secret is removed, or its account changes. Call
-     * this before {@link #find}, so that the conditions cannot be newer than the roles.
+     * Returns the write conditions that hold until the token with this secret is removed, or its account changes.
+     *
+     * <p>Call this before {@link #find}. In the opposite order, the account could lose a role between the two calls,
+     * and a write with the old roles would still satisfy the new conditions.
      */
     public List<Change> conditions(String secret) {
         String key = Secrets.fingerprint(secret);
@@ -133,7 +143,10 @@ public final class ApiTokens {
         return found;
     }
 
-    /** An OIDC user needs a new token every day, so an expired one is no news. */
+    /**
+     * Returns whether a token has been expired for so long that it is no longer listed. An OIDC user's tokens expire
+     * every day, so they are dropped immediately instead of cluttering the list.
+     */
     private boolean isPastRetention(ApiToken token) {
         boolean isOidc = token.owner().type() == TokenOwner.Type.OIDC_USER;
         return token.isExpired(clock.instant().minus(isOidc ? Duration.ZERO : EXPIRED_RETENTION));
@@ -183,7 +196,10 @@ public final class ApiTokens {
         });
     }
 
-    /** Removes the ended tokens that are in the way, and returns an index whose tokens are all in the cache. */
+    /**
+     * Removes expired or ended tokens if the new token needs the name of one, or if the owner has reached the maximum.
+     * Returns the current index, after loading all of its tokens into the cache.
+     */
     private Index makeRoom(ApiToken token, List<Change> conditions) throws IOException {
         Index index = readIndex(token);
         for (String key : index.keys().toList()) {
@@ -201,7 +217,10 @@ public final class ApiTokens {
         return index;
     }
 
-    /** Compares with the newer token's owner, which its write conditions confirm, because the cache may be behind. */
+    /**
+     * Returns whether a token has expired, or belongs to an earlier version of its owner. The current version is taken
+     * from the token that is being created, whose write conditions verify it. The cached account may be out of date.
+     */
     private static boolean hasEnded(ApiToken old, ApiToken newer) {
         return old.isExpired(newer.createdAt())
                 || !old.owner().version().equals(newer.owner().version());
@@ -218,8 +237,10 @@ public final class ApiTokens {
     }
 
     /**
-     * Lists the keys of one user's or team's tokens. Each creation changes this record, so two gateways cannot both take
-     * a name or the last place. The gateway's own tokens have no maximum, so each of their names has its own index.
+     * A stored list of the keys of one user's or team's tokens. Each creation of a token rewrites this record, so
+     * concurrent creations at two gateways conflict. They therefore cannot use the same name or exceed the maximum.
+     *
+     * <p>The gateway's own tokens have no maximum and only need unique names, so each of their names has its own index.
      */
     private record Index(String name, @Nullable String value) {
         static String nameOf(ApiToken token) {
@@ -247,8 +268,9 @@ public final class ApiTokens {
     }
 
     /**
-     * Stores a token whose secret was generated elsewhere. A token that already exists keeps its roles and lifetime.
-     * The same transaction removes the other tokens of its creator.
+     * Stores a token whose secret was generated elsewhere. If the token already exists, it keeps its roles and
+     * lifetime. The same transaction removes all other tokens that have the same {@link ApiToken#createdBy}, so a newly
+     * configured token replaces the previous one.
      *
      * @throws WriteConflictException if the token was imported before
      */

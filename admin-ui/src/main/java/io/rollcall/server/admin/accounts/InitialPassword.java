@@ -17,7 +17,7 @@ public record InitialPassword(String text) {
             throw new IllegalArgumentException("the password must have " + Accounts.MIN_PASSWORD_LENGTH + " to "
                     + Accounts.MAX_PASSWORD_LENGTH + " characters");
         }
-        // Nobody could enter such a password in the sign-in form.
+        // Nobody could type a control character or invalid UTF-8 into the sign-in form.
         if (text.chars().anyMatch(character -> Character.isISOControl(character) || character == INVALID_UTF8)) {
             throw new IllegalArgumentException("the password must be one line of UTF-8 text");
         }

@@ -26,12 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record IssuedCredential(String name, String access, String createdBy, String revokePath) {
     /**
-     * Returns the valid credentials that the user has issued, directly or through API tokens. That includes everything
-     * from a removed API token, whose creator is no longer known. Nodes are omitted, because a single join token can
-     * enroll a whole cluster. Each credential precedes the API token that issued it.
+     * Returns the valid credentials that a user may still hold after losing roles, so that an administrator can revoke
+     * them.
      *
-     * <p>The result also has the API tokens and join tokens of the teams and namespaces in which the user loses a role,
-     * because colleagues share those. It has no personal tokens, which follow their accounts.
+     * <p>The list contains what the user has issued, directly or through API tokens. If the issuing API token has been
+     * removed, its creator is unknown, so the credential is listed too. The list also contains the API tokens and join
+     * tokens of the teams and namespaces in which the user loses a role, because colleagues share those.
+     *
+     * <p>Nodes are omitted, because a single join token can enroll a whole cluster. Personal tokens are omitted,
+     * because they lose their roles together with the account. Each credential precedes the API token that issued it.
      *
      * @param remaining the roles that the account keeps; if it loses none, the result is empty
      */
@@ -66,7 +69,10 @@ public record IssuedCredential(String name, String access, String createdBy, Str
         return all;
     }
 
-    /** Any of a team's members may have used its token, which may since have been revoked or replaced. */
+    /**
+     * Returns whether the issuer is a team's API token, which any member of the team may have used. Only the name is
+     * checked, because the token may since have been revoked or replaced.
+     */
     private static boolean isTeamToken(@Nullable String issuer) {
         return issuer != null && issuer.startsWith(TokenOwner.TEAM_PREFIX);
     }
@@ -77,7 +83,10 @@ public record IssuedCredential(String name, String access, String createdBy, Str
                 || token.namespaces().keySet().stream().anyMatch(lost::hasRoleIn);
     }
 
-    /** Follows the issuer back through the creators of API tokens. A name that was reused can form a cycle. */
+    /**
+     * Returns whether the user may be behind the issuer of a credential. If the issuer is an API token, this method
+     * follows the chain of token creators. The chain can contain a cycle if a token's name was reused.
+     */
     private static boolean mayBe(String user, String issuer, Map<String, String> creators) {
         Set<String> visited = new HashSet<>();
         String origin = issuer;

@@ -11,11 +11,12 @@ import java.util.Optional;
 /** The operations on browser sessions that personal tokens need. */
 public interface SignIns {
     /**
-     * What a personal token takes from a session.
+     * The values that a new personal token copies from the session in which it is created.
      *
-     * @param access the roles to store. An account's token stores none, because it has the account's current roles.
+     * @param access the roles to store in the token. They are empty for a user with an account, whose token always has
+     *     the account's current roles.
      * @param end the time at which an OIDC user's token expires; empty if the user chooses the lifetime
-     * @param condition holds while the session exists
+     * @param condition a write condition that holds while the session exists
      */
     record SignIn(TokenOwner owner, RoleBindings access, Optional<Instant> end, Change condition) {}
 

@@ -58,7 +58,10 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return actions.forbidden(ctx, "Only a team's administrators can create its tokens.");
     }
 
-    /** Creates a token for the signed-in user. An OIDC user's token has a fixed end, so the lifetime is ignored. */
+    /**
+     * Creates a token for the signed-in user. For an OIDC user, the sign-in determines the expiry, not
+     * {@code lifetime}.
+     */
     IssuedSecret createPersonal(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
         SignIns.SignIn signIn = signIns.of(ctx);
         Viewer viewer = Viewer.of(ctx);
@@ -97,7 +100,8 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     }
 
     /**
-     * Revokes the token that has this owner and name and passes the filter. Responds with 404 if the user manages none.
+     * Revokes the token that has this owner and name and passes the filter. Responds with 404 if there is no such token
+     * that the user may manage.
      *
      * @param owner see {@link TokenOwner#name}
      */
@@ -116,7 +120,8 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         ApiToken token = found.token();
         UserAction action = action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", token.qualifiedName());
         actions.execute(ctx, action, () -> {
-            // An OIDC user has no account to remove, and could replace the token from a session that is still open.
+            // An administrator who revokes an OIDC user's token has no account to remove, and the user could create
+            // another token from an open session. So also end the user's sessions and other tokens.
             if (token.owner().type() == TokenOwner.Type.OIDC_USER
                     && !owner.equals(CallerNames.principal(viewer.name()))) {
                 signIns.endAllOf(owner, viewer.conditions());
@@ -130,7 +135,10 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         });
     }
 
-    /** A tenant's action is no {@link AccountChange}, because no tenant may displace the records of those. */
+    /**
+     * Returns the action to audit. It counts as an {@link AccountChange} only for an administrator of all namespaces.
+     * If tenants could write to that audit chain, they could push older records out of it by creating many tokens.
+     */
     private static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
         return Viewer.isGlobalAdministrator(ctx) ? central.action(details) : new UserAction(ofTenant, details);
     }

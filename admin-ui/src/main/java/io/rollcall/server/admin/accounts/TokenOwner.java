@@ -6,20 +6,22 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.system.Secrets;
 
 /**
- * The owner of an API token. A token works only while its owner exists with the same {@code version}, so ending an owner
- * needs no second write that could fail or lose a race. This record is stored as JSON, so renaming a component changes
- * the stored format.
+ * The owner of an API token. A token works only while its owner exists and has the {@code version} that is recorded
+ * here. Removing the owner therefore invalidates all of its tokens at once, without further writes that could fail or
+ * miss a new token.
+ *
+ * <p>This record is stored as JSON, so renaming a component changes the stored format.
  *
  * @param name one of the {@link io.rollcall.server.admin.CallerNames}, or an empty string for the gateway
  * @param version a team's ID, the hash of the OIDC settings, or a fingerprint of an account's salted password hash
- * @param displayName a name for people to read, which identifies nobody
+ * @param displayName a name for display only, which need not be unique
  */
 public record TokenOwner(Type type, String name, String version, String displayName) {
     public static final TokenOwner GATEWAY = new TokenOwner(Type.GATEWAY, "", "", "gateway");
 
     static final String TEAM_PREFIX = "team/";
 
-    /** The constant names are stored. */
+    /** The kind of owner. The constant names are part of the stored format. */
     public enum Type {
         GATEWAY,
         TEAM,
@@ -27,7 +29,11 @@ public record TokenOwner(Type type, String name, String version, String displayN
         OIDC_USER
     }
 
-    /** A user who fears that a session was stolen changes the password, so that change must end the tokens too. */
+    /**
+     * Returns the owner of an account's personal tokens. Its version depends on the password, because a user who
+     * suspects a stolen session changes the password, and that must also invalidate any token that the thief has
+     * created.
+     */
     public static TokenOwner of(Account account) {
         return new TokenOwner(Type.ACCOUNT, account.name(), Secrets.fingerprint(account.password()), account.name());
     }

@@ -19,7 +19,7 @@ public final class TokenOwners {
         this.withoutDeletedTeams = withoutDeletedTeams;
     }
 
-    /** Returns a stored token with the roles that it has now, or empty if it has ended with its owner. */
+    /** Returns a stored token with its current roles, or empty if its owner is gone or has another version. */
     Optional<ApiToken> current(ApiToken stored) {
         TokenOwner owner = stored.owner();
         Optional<RoleBindings> own = Optional.of(withoutDeletedTeams.apply(stored.access()));

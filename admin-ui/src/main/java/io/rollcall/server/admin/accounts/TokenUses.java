@@ -13,15 +13,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stores when each API token was last used, at most once an hour. The time has its own record, because the token's
- * record is a condition of the token's writes, which an update would fail. Thread-safe.
+ * Stores when each API token was last used, and updates that time at most once an hour. Thread-safe.
+ *
+ * <p>The time is not part of the token's own record. Changes that are made with a token require that record to be
+ * unchanged, so updating it would make those changes fail.
  */
 public final class TokenUses {
     private static final Duration INTERVAL = Duration.ofHours(1);
 
     private final StoredRecords<Use> uses;
 
-    /** While the store is slow, only one of a token's requests waits for it. */
+    /** The keys of the tokens whose use is being stored. If the store is slow, only one request per token waits. */
     private final Set<String> writing = ConcurrentHashMap.newKeySet();
 
     /** This record is stored as JSON, so renaming a component changes the stored format. */
@@ -36,7 +38,10 @@ public final class TokenUses {
         return uses.get(key).map(Use::at);
     }
 
-    /** Records a use. If the store is unwritable, the time is kept only in memory, so that tokens can still read. */
+    /**
+     * Records a use of a token. If the store cannot be written, the time is kept only in memory, so that the token's
+     * read requests still succeed.
+     */
     void record(String key, Instant now, Change tokenExists) {
         Use last = uses.get(key).orElse(null);
         if ((last == null || !now.isBefore(last.at().plus(INTERVAL))) && writing.add(key)) {
@@ -54,7 +59,7 @@ public final class TokenUses {
     }
 
     void forget(String key) throws IOException {
-        // A use that could not be stored survives the refresh.
+        // A time that could not be stored exists only in the cache. A refresh keeps it, so remove it explicitly.
         uses.refresh(key).ifPresent(cached -> uses.replaceBestEffort(key, cached, null, List.of()));
     }
 }

@@ -50,7 +50,9 @@ public final class EnrollmentOperations {
                 .with(viewer.facade().enrollment().delegation(name, Delegation.fields(own, settings, idleTime)));
     }
 
-    /** @param previous the namespace as the user saw it */
+    /**
+     * @param previous the namespace's record as the user saw it before the change
+     */
     public static Operation<Done> configureNamespace(
             Viewer viewer, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         String before = describe(
@@ -101,7 +103,10 @@ public final class EnrollmentOperations {
                 (gateway, actor, reason) -> gateway.enrollment().createJoinToken(actor, namespace, options));
     }
 
-    /** @param token a stored token, so that a secret that a user enters as the id cannot reach the audit log */
+    /**
+     * Returns the operation that revokes a join token. It takes the stored token instead of an ID, because a user may
+     * enter the whole secret as the ID by mistake, and the secret must not reach the audit log.
+     */
     public static Operation<Done> revokeJoinToken(JoinTokenRecord token) {
         String namespace = token.namespace().name();
         return Operation.withoutResult(

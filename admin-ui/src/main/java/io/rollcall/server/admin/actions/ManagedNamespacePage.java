@@ -26,7 +26,7 @@ import java.util.function.Function;
 
 /** Serves the form that creates a managed namespace, and the same form for the settings of an existing one. */
 public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
-    /** This path is outside {@code /namespaces/}, where it would hide a namespace of the same name. */
+    /** Not {@code /namespaces/create}, because that path would hide the page of a namespace named "create". */
     private static final String CREATE = "/create-namespace";
 
     private static final String CONFIGURE = "/namespaces/{name}/configure";
@@ -75,7 +75,10 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
         return team + "-";
     }
 
-    /** A team's form has no fields for the Kubernetes rule, and must not remove that rule. */
+    /**
+     * Restores the namespace's Kubernetes rule in the submitted settings. A team's administrator sees no fields for
+     * that rule, so saving the form would otherwise remove it.
+     */
     private static IssuanceRules withHiddenRule(Context ctx, IssuanceRules submitted, ManagedNamespace namespace) {
         return Viewer.isGlobalAdministrator(ctx) || submitted.kubernetes() != null
                 ? submitted

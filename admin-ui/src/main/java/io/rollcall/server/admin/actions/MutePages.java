@@ -72,7 +72,10 @@ public record MutePages(ActionPage page) {
                 + mute.reason();
     }
 
-    /** A user must not end or shorten a mute that somebody else has started since the form was loaded. */
+    /**
+     * Returns the form's version, which changes with each new mute. A form that was loaded earlier is then refused, so
+     * a user cannot unknowingly end or shorten a mute that somebody else has just started.
+     */
     private static String version(NamespaceSummary namespace) {
         return namespace.mute().map(mute -> mute.until().toString()).orElse("");
     }

@@ -59,7 +59,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         }
     }
 
-    /** The cards beside the form, which are refreshed. */
+    /** The model of the cards beside the form. Unlike the form, they are refreshed while the page is open. */
     public record Cards(NamespaceSummary summary, Optional<EnrollmentModel> enrollment, boolean mayReset) {}
 
     public void register(RoutesConfig routes) {
@@ -67,7 +67,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         routes.post(PATH, this::submit);
     }
 
-    /** Identifies the settings that a form replaces. */
+    /** Returns a version of the namespace's settings, with which a form that shows outdated settings is refused. */
     public static String version(NamespaceRecord namespace) {
         return namespace.id() + "-"
                 + Integer.toHexString(namespace.settings().toString().hashCode());

@@ -21,7 +21,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a user can do to the entries of a node list. The pages and the API perform it with {@link NodeActions}. */
+/** An action on the entries of a node list. The pages and the API perform it with {@link NodeActions}. */
 public enum NodeAction {
     /** Ends the session, so that a member leaves its cluster. The node keeps its credentials. */
     EVICT,
@@ -35,7 +35,9 @@ public enum NodeAction {
         return "/namespaces/{name}/" + Parameters.enumValue(this) + "-nodes";
     }
 
-    /** Refuses a node whose state does not allow the action. The registry checks that again when it is performed. */
+    /**
+     * Refuses a node whose state does not allow the action. The registry repeats this check when it makes the change.
+     */
     void requireApplicable(String namespace, NodeRow row) throws ChangeRefusedException {
         if (this == EVICT && row.registration().isEmpty()) {
             throw new NotFoundResponse(row.identity() + " is not registered in " + namespace + ".");
@@ -45,7 +47,10 @@ public enum NodeAction {
         }
     }
 
-    /** The operation returns the id of the join token that it has revoked along with the node, if any. */
+    /**
+     * Returns the operation that performs this action on one node. Its result is the ID of the join token that was
+     * revoked together with the node, if any.
+     */
     Operation<Optional<String>> on(String namespace, NodeRow row) {
         String node = EnrollmentOperations.node(row.identity());
         boolean changesCredentials =
@@ -69,7 +74,10 @@ public enum NodeAction {
         };
     }
 
-    /** A node that registers between the two steps is disconnected, like one that returns after its removal. */
+    /**
+     * Removes the node from the registry, and then deletes its enrolled key. The two steps are not atomic, but a node
+     * that registers between them is disconnected as soon as its key is deleted.
+     */
     private static Effect<Optional<String>> removal(String namespace, NodeRow row) {
         return (gateway, actor, reason) -> {
             OptionalInt node = row.identity().nodeId();
@@ -83,7 +91,10 @@ public enum NodeAction {
         };
     }
 
-    /** Repeating a revocation deregisters a node that an interrupted attempt has left registered or missing. */
+    /**
+     * Revokes the node's credentials, and then deregisters the node. If an earlier attempt was interrupted between the
+     * two steps, the node is revoked but still counts toward its cluster, and a repeated call only deregisters it.
+     */
     private static Effect<Optional<String>> revocation(String namespace, NodeRow row) {
         return (gateway, actor, reason) -> {
             OptionalInt node = row.identity().nodeId();

@@ -116,7 +116,10 @@ final class NodeActionPreview {
                 id -> consequences.add("Join token " + id + " stays usable, so its holders can enroll again."));
     }
 
-    /** The registry records disks per cluster, so a node counts unless it is known not to be such a member. */
+    /**
+     * Returns whether the node may be a member with a disk. The registry records only whether the cluster has disks, so
+     * this holds for every node of such a cluster, unless the node is ephemeral or not leader-eligible.
+     */
     private boolean mayHaveDisk(NodeRow row) {
         return namespace.hasDisks()
                 && row.identity().nodeId().isPresent()
@@ -124,7 +127,10 @@ final class NodeActionPreview {
                 && row.registration().map(node -> node.isLeaderEligible()).orElse(true);
     }
 
-    /** Ignores the node's role and metadata, because a stopped node has neither, and a thief can choose both. */
+    /**
+     * Returns whether the node may hold the key of the CA that {@code rollcall run} creates for a cluster. The node's
+     * role and metadata are no evidence, because a stopped node has neither, and a thief can choose both.
+     */
     private boolean mayHaveClusterCa(NodeRow row) {
         return namespace.hasDisks() && row.identity().nodeId().isPresent();
     }
@@ -136,7 +142,10 @@ final class NodeActionPreview {
         }
     }
 
-    /** A revocation ignores the session, because a node could otherwise evade it by registering repeatedly. */
+    /**
+     * Returns a hash of the selected nodes' state, so that the form is refused if a node changes after the preview.
+     * Only an eviction includes the session. If a revocation did, a node could evade it by registering again and again.
+     */
     private String version() {
         List<String> states = rows.stream()
                 .map(row -> row.keyVersion() + (action == NodeAction.EVICT ? session(row) : ""))

@@ -20,13 +20,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Performs a {@link NodeAction} on a selection. Each node has its own audit record, and counts as one action. */
+/**
+ * Performs a {@link NodeAction} on the selected nodes. Each node gets its own audit record, and counts as one action
+ * toward the user's rate limit.
+ */
 public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
 
-    /** One page of the node list. */
+    /** The maximum size of a selection, which is one page of the node list. */
     private static final int MAX_NODES = 100;
 
-    /** Each node can wait for a slow store, so the number of nodes alone would not bound a request's duration. */
+    /**
+     * The time after which a request changes no further nodes. With a slow store, a full selection could take minutes.
+     */
     private static final Duration MAX_DURATION = Duration.ofSeconds(20);
 
     /** @param revokedJoinTokenId see {@link EnrollmentFacade#revoke} */
@@ -73,7 +78,9 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
         rows.forEach(row -> actions.requireRole(ctx, action.on(ctx.pathParam("name"), row)));
     }
 
-    /** Changes the nodes in order. Stops at the first failure, whose message then names the changed nodes. */
+    /**
+     * Changes the nodes in order, and stops at the first failure. The error message names the nodes already changed.
+     */
     public List<Changed> perform(Context ctx, NodeAction action, List<NodeRow> rows, String reason)
             throws ChangeRefusedException {
         long start = ticker.read();

@@ -77,7 +77,10 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
                 });
     }
 
-    /** A rule has only the name of its team or namespace, so it would apply to the next team of that name. */
+    /**
+     * Refuses to delete a team that a rule in {@code oidc-roles} refers to. Rules identify teams and namespaces only by
+     * name, so the rule would grant its role in any later team of the same name.
+     */
     private void requireNoOidcRule(Team team) throws ChangeRefusedException {
         String groups = oidcGroups(team).map(RoleHolder::name).distinct().collect(Collectors.joining(", "));
         if (!groups.isEmpty()) {
@@ -88,7 +91,10 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
         }
     }
 
-    /** A role can name a namespace that does not exist, and would apply when the next team of this name creates it. */
+    /**
+     * Refuses to delete a team while an account or token has a role in a namespace that has the team's prefix but does
+     * not exist. If a later team of the same name created that namespace, the role would give access to it.
+     */
     private void requireNoWaitingRole(Team team, EnrollmentFacade namespaces) throws ChangeRefusedException {
         String holders = roleHolders(team)
                 .filter(holder -> holder.namespace() != null
@@ -104,8 +110,8 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     }
 
     /**
-     * Lists the roles in a team and under the names that it has reserved, without anybody's other roles. A
-     * personal token has no roles beyond its owner's, and is omitted.
+     * Lists who has a role in a team, or in a namespace whose name has the team's prefix. Their roles elsewhere are not
+     * revealed. Personal tokens are omitted, because they have no roles beyond those of their owners.
      *
      * @return empty unless the viewer administers the team
      */

@@ -36,7 +36,7 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
 
     /**
      * @param roles empty unless the user administers the team
-     * @param deleted the only namespace whose deletions are listed, or empty
+     * @param deleted a namespace name by which the list of deletions is filtered, or empty for no filter
      */
     public record Model(
             Team team,

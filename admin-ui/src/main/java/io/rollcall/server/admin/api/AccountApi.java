@@ -120,7 +120,10 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
                 .reduce(oneRole(gateway, body), RoleBindings::union);
     }
 
-    /** A role in all namespaces has its own field, so that a list that is empty by mistake cannot grant it. */
+    /**
+     * Parses one role and its scope. Granting a role in all namespaces requires an explicit flag. If an empty list
+     * meant "all", a script that sends one by mistake would grant access to everything.
+     */
     private static RoleBindings oneRole(AdminFacade gateway, JsonBody body) {
         Role role = Role.withLabel(body.requiredText(ROLE))
                 .orElseThrow(() -> body.invalid(ROLE, "unknown role (expected: viewer, operator or administrator)"));

@@ -35,7 +35,10 @@ public record ApplyApi(AuditedActions actions) {
 
     private static final int LARGE_BODY_BYTES = 256 << 10;
 
-    /** Applying a definition with a large CRL briefly needs many times its size, outside the memory budget. */
+    /**
+     * Lets only one large request be applied at a time. Applying a definition with a large CRL briefly needs many times
+     * the request's size in memory, and the console's memory budget does not cover that.
+     */
     private static final Lock LARGE_BODIES = new ReentrantLock(true);
 
     record Reply(String name, String result, List<String> changes) {}
@@ -86,7 +89,7 @@ public record ApplyApi(AuditedActions actions) {
         if (trustOnly && !namespaces.exists(name)) {
             throw Viewer.noSuchNamespace();
         }
-        // A request that changes nothing is not audited.
+        // First find out what would change, so that a request that changes nothing leaves no audit record.
         Result planned = namespaces.applyNamespace(
                 Viewer.actor(ctx), definition, trustOnly, isDryRun ? Step.VALIDATE : Step.COMPARE);
         if (isDryRun || planned.changes().isEmpty()) {

@@ -14,7 +14,8 @@ import java.util.List;
 
 /**
  * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{event}}.
- * Unlike the page, it lists all kinds by default and folds no repeats, so that a program misses no event.
+ * Unlike the page, it lists all kinds by default and does not combine repeated events, so that a program misses no
+ * event.
  */
 public final class EventApi {
     private static final int MAX_EVENTS = 10_000;

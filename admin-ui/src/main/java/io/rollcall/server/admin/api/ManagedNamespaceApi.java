@@ -44,7 +44,10 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         routes.post("/api/v1/namespaces/{name}/rotate-ca", this::rotateCa);
     }
 
-    /** Returns the managed namespace in the request's path. Responds with 404 or, for an external CA, with 409. */
+    /**
+     * Returns the managed namespace in the request's path. Responds with 404 if the namespace does not exist, and with
+     * 409 if it uses an external CA.
+     */
     static ManagedNamespace requested(Context ctx) {
         return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
     }
@@ -59,8 +62,9 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
                 Viewer.of(ctx), name, settings(body, IssuanceRules.DEFAULT), own(body), idleTime.orElse(null));
         actions.requireRole(ctx, creation);
         EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
-        // Only the given settings are compared, because the same script may go on to configure others.
-        // The idle time is always compared, so that nobody mistakes a throwaway namespace for a permanent one.
+        // Repeating a creation succeeds without a change if the namespace already matches the request. Settings that
+        // the request omits are not compared, because the same script may have configured them afterward. The idle time
+        // is always compared, so that nobody mistakes a throwaway namespace for a permanent one.
         boolean isNew = !facade.hasSettings(name, own(body), current -> settings(body, current))
                 || !facade.namespace(name).flatMap(ManagedNamespace::idleTime).equals(idleTime);
         if (isNew) {

@@ -128,7 +128,8 @@ public record NamespaceApi(Clock clock) {
      */
     private static void targets(Context ctx) {
         String name = ctx.pathParam("name");
-        // The check precedes the read, because a list that was read first could be older than the result.
+        // Check for completeness before reading the list. In the opposite order, the list could become complete between
+        // the two steps, and the incomplete copy would be served.
         boolean isComplete = Viewer.of(ctx).facade().hasCompleteNodeList(name);
         NamespaceDetail detail = requestedNamespace(ctx);
         TargetQuery query = TargetQuery.of(ctx.queryParamMap());
@@ -200,7 +201,7 @@ public record NamespaceApi(Clock clock) {
     /** @param matched the total number of nodes that match the filter, before pagination */
     record Nodes(String namespace, long revision, int matched, List<?> nodes) {}
 
-    /** Any further field would make Prometheus reject the whole list. */
+    /** An entry of the http_sd response. Add no fields, because Prometheus rejects a list with unknown fields. */
     record TargetGroup(List<String> targets, Map<String, String> labels) {
         static TargetGroup of(String namespace, NodeView node, TargetQuery query) {
             String address =

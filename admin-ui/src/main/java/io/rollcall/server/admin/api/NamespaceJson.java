@@ -51,7 +51,10 @@ final class NamespaceJson {
                 .put("leader_since", namespace.leader().map(LeaderView::since));
     }
 
-    /** The command line builds the same object from the node port, without the mute. The two must change together. */
+    /**
+     * Returns a cluster's status. When {@code rollcall status} uses the node port instead of this API, it builds the
+     * same JSON itself, except for the mute. Keep the two in sync.
+     */
     static JsonObject status(NamespaceSummary namespace, AdminFacade facade) {
         return withCluster(new JsonObject().put("namespace", namespace.name()), namespace)
                 .put("registry_id", facade.registryId())
@@ -84,7 +87,9 @@ final class NamespaceJson {
                 .put("until", mute.until());
     }
 
-    /** Returns the values in effect in configuration syntax, by the names of their fields. */
+    /**
+     * Returns the namespace's effective settings by JSON field name, with values written as in the configuration file.
+     */
     static Map<String, String> settings(String name, EnrollmentFacade enrollment) {
         Settings all = enrollment
                 .record(name)

@@ -78,7 +78,10 @@ public record NodeApi(NodeActions actions) {
         return json;
     }
 
-    /** The command line builds the same fields from the node port, so the two must change together. */
+    /**
+     * Adds the fields of a node's registration. When {@code rollcall} uses the node port instead of this API, it builds
+     * the same fields itself. Keep the two in sync.
+     */
     private static void addRegistration(JsonObject json, NodeView node) {
         json.put("host", node.details().host());
         json.put("port", node.details().port());
@@ -97,7 +100,7 @@ public record NodeApi(NodeActions actions) {
         json.put("leader_eligible", node.isLeaderEligible());
     }
 
-    /** Clients of the node port round times to milliseconds too. */
+    /** Rounds to milliseconds, as the clients of the node port do, so that both sources show the same time. */
     private static Instant rounded(Instant time) {
         return time.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS);
     }

@@ -29,7 +29,8 @@ import java.util.function.Supplier;
  * The objects that all facades share. They check no permissions, so pages and API routes must not use them.
  *
  * @param consoleAddress supplies the address to which browsers connect, once the console's port is open
- * @param cells the fleet map of each snapshot that has been viewed; the keys must be weak
+ * @param cells caches the cells of the fleet map for each snapshot that has been viewed. The keys must be weak, so that
+ *     the cache does not keep old snapshots in memory.
  * @param blockLock makes the check of the number of blocked certificates atomic with the addition of a block
  */
 public record Backend(

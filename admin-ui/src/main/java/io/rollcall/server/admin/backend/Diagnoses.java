@@ -38,7 +38,10 @@ import java.util.OptionalInt;
  */
 public record Diagnoses(
         NodeViews views, LastRefusals refusals, EnrollmentState enrollment, CertificateBlocklist blocklist) {
-    /** A lease starts slightly after the recorded time of the registration, which must not count as a heartbeat. */
+    /**
+     * A node counts as seen when its lease starts, which is slightly after the recorded time of its registration. Only
+     * a later time than this margin therefore proves that a heartbeat has arrived.
+     */
     private static final Duration REGISTRATION_MARGIN = Duration.ofMillis(250);
 
     /** A heartbeat that arrives within this time after a refusal may have been sent before that refusal. */
@@ -48,17 +51,22 @@ public record Diagnoses(
         return new MachineNames(enrollment::identity);
     }
 
-    /** Reports the most reliable finding, so an unverified refusal never hides a known cause. */
+    /**
+     * Diagnoses a node. The possible causes are tried from the most to the least reliable, so that a refusal of a
+     * caller who only claimed to be this node never hides a known cause.
+     */
     public Diagnosis of(NamespaceName namespace, NamespaceState state, NodeId id) {
         NodeCaller caller = new NodeCaller(namespace, id);
         Optional<EnrolledIdentity> identity = identity(caller);
-        // After a key was replaced, the registry still lists the machine that had the previous key.
+        // If a new machine has enrolled with this ID, the registry may still list the previous one. Ignore an entry
+        // that has not been active since the enrollment.
         Optional<Node> node = state.node(id)
                 .filter(listed -> identity.isEmpty()
                         || wasActiveAfter(
                                 namespace, listed, identity.get().enrolledAt().minusMillis(1)));
         Optional<LastRefusal> refusal = unresolved(namespace, id, node);
-        // After a restore, the recorded identity can be that of the machine's predecessor.
+        // After a backup is restored, the stored identity may belong to an earlier machine with this ID. The current
+        // machine's key is then unknown, and the stored identity's revocation or expiry is not the cause.
         boolean hasUnknownKey =
                 refusal.filter(it -> it.cause() == Reason.KEY_NOT_ENROLLED).isPresent();
         return identity.filter(holder -> !hasUnknownKey)
@@ -85,7 +93,10 @@ public record Diagnoses(
                         refusal));
     }
 
-    /** Returns the refusal with the strongest evidence from which the node has not recovered at any gateway. */
+    /**
+     * Returns a refusal of the node that still applies, because the node has not recovered from it at any gateway. If
+     * there are several, returns the one whose caller is most certainly this node.
+     */
     Optional<LastRefusal> unresolved(NamespaceName namespace, NodeId id, Optional<Node> node) {
         NodeCaller caller = new NodeCaller(namespace, id);
         boolean isActive = node.isPresent() && node.get().status() == NodeStatus.ACTIVE;
@@ -98,7 +109,7 @@ public record Diagnoses(
                 .findFirst();
     }
 
-    /** Returns the refusal of the node's last renewal, if only its clock keeps the node from renewing. */
+    /** Returns the refusal of the node's last credential renewal, if clock skew is the only obstacle to a renewal. */
     Optional<LastRefusal> clockSkew(NamespaceName namespace, NodeId id) {
         Optional<EnrolledIdentity> identity = identity(new NodeCaller(namespace, id));
         return identity.filter(holder -> lostAccess(holder).isEmpty())
@@ -110,7 +121,10 @@ public record Diagnoses(
         return Remedies.isExpiry(cause) && clockSkew(namespace, id).isPresent();
     }
 
-    /** Consults the stored identity, because revoking a disconnected node causes no refusal. */
+    /**
+     * Returns a diagnosis if the identity is revoked or its key has expired. This reads the stored identity, because a
+     * node that is not connected causes no refusal that would reveal the problem.
+     */
     private Optional<Diagnosis> lostAccess(EnrolledIdentity identity) {
         Revocation revocation = identity.revocation();
         if (revocation != null) {
@@ -146,7 +160,10 @@ public record Diagnoses(
         return new Problem(summary, remedy, Optional.of(view));
     }
 
-    /** Covers the nodes without a recent refusal. For example, Rollcall's clients do not send an expired token. */
+    /**
+     * Infers the cause from the credentials that the node last used. Some failures leave no refusal: for example,
+     * Rollcall's clients do not send a token that has expired.
+     */
     private Optional<Diagnosis> likelyCause(NodeCaller caller) {
         return views.credentials()
                 .likelyCause(caller.namespace(), caller.node())

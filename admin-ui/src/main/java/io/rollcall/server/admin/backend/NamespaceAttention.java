@@ -33,7 +33,10 @@ import java.util.TreeMap;
  */
 public final class NamespaceAttention {
 
-    /** How long advice is cached if it depends on the time, on refusals or on connections, which change no state. */
+    /**
+     * How long issues are cached while a node is not ready or is refused. Their advice then depends on the time, on
+     * refusals and on connections, all of which can change without a new snapshot.
+     */
     private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(1);
 
     private static final Duration MAX_LOOPBACK_AGE = Duration.ofSeconds(10);
@@ -85,7 +88,7 @@ public final class NamespaceAttention {
     public List<Issue> causesOf(NamespaceName name, ClusterHealth cluster) {
         return ofCluster(name, cluster, views.clock().instant()).stream()
                 .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
-                // The gateway may also refuse a node that the cluster does not expect.
+                // Refusing a node that the cluster does not expect does not affect the cluster's health.
                 .filter(issue -> !issue.cause().equals("refused")
                         || issue.nodes().stream()
                                 .anyMatch(id -> cluster.node(id).isPresent()))
@@ -93,7 +96,10 @@ public final class NamespaceAttention {
                 .toList();
     }
 
-    /** Returns the issues of {@link ClusterIssues}, in which a refusal replaces the silence that it has caused. */
+    /**
+     * Returns the issues of {@link ClusterIssues}. A node that is silent because this gateway refuses it is reported as
+     * refused, and not also as silent.
+     */
     private List<Issue> ofCluster(NamespaceName name, ClusterHealth cluster, Instant now) {
         var rules = new ClusterIssues(
                 name,
@@ -128,7 +134,10 @@ public final class NamespaceAttention {
         return new CachedResult(inputs, issues, onLoopback.isEmpty() ? Instant.MAX : now.plus(MAX_LOOPBACK_AGE));
     }
 
-    /** Warns from the first refused renewal, which by default is twelve hours before the credentials expire. */
+    /**
+     * Returns a warning about nodes that cannot renew their credentials because of clock skew. It appears at the first
+     * refused renewal, which by default is twelve hours before the credentials expire.
+     */
     private Optional<Issue> ofClockSkew(NamespaceName name, Set<NodeId> skewed) {
         TreeMap<Integer, LastRefusal> byNode = new TreeMap<>();
         skewed.forEach(id -> diagnoses.clockSkew(name, id).ifPresent(refusal -> byNode.put(id.value(), refusal)));

@@ -26,7 +26,10 @@ import java.util.stream.Collectors;
 /** The nodes of one snapshot that are absent because this gateway refuses them, grouped by the cause. */
 final class RefusedNodes {
 
-    /** An administrator intends these refusals, so they matter only while the cluster waits for the node. */
+    /**
+     * The refusals that follow from an administrator's revocation or block. They are intended, so they are an issue
+     * only while the cluster still expects the node.
+     */
     private static final Set<Enum<?>> INTENDED = Set.of(
             Reason.KEY_REVOKED,
             Reason.CERTIFICATE_REVOKED,
@@ -42,8 +45,10 @@ final class RefusedNodes {
     private final Map<Integer, Finding> byNode = new TreeMap<>();
 
     /**
-     * @param summary has {@code %s} in place of the nodes
-     * @param source the caller's address if its key is not the recorded machine's, and otherwise empty
+     * Why one node is refused.
+     *
+     * @param summary the issue's summary, with {@code %s} in place of the nodes
+     * @param source the caller's address if it used another key than the one enrolled for this node ID, or else empty
      */
     private record Finding(int node, String summary, Instant since, String source) {}
 
@@ -66,7 +71,7 @@ final class RefusedNodes {
         Optional<Instant> absentSince = cluster.node(id.value()).map(NodeHealth::since);
         diagnoses
                 .unresolved(namespace, id, listed)
-                // Anyone can cause a refusal that merely claims a node's ID.
+                // Skip unverified refusals, because anyone can claim a node's ID.
                 .filter(refusal -> refusal.evidence() != LastRefusal.Evidence.CLAIMED)
                 .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
                 .map(refusal -> new Finding(
@@ -91,7 +96,10 @@ final class RefusedNodes {
                 .ifPresent(finding -> byNode.put(node.id(), finding));
     }
 
-    /** Nodes with the same summary share a remedy, so an expiry that a clock has caused needs its own summary. */
+    /**
+     * Returns a suffix for the summary if clock skew has caused the node's credentials to expire. Nodes with the same
+     * summary are shown with one remedy, and these nodes need a different remedy than other expired ones.
+     */
     private String origin(NodeId id, Enum<?> cause) {
         return diagnoses.isDueToClockSkew(namespace, id, cause) ? ", because of clock skew" : "";
     }
@@ -109,12 +117,16 @@ final class RefusedNodes {
                 .toList();
     }
 
-    /** The remedy is that of the first node's page, so that the two cannot disagree. */
+    /**
+     * Combines the findings that have the same summary. The remedy comes from the diagnosis of the first node, so that
+     * it agrees with that node's page.
+     */
     private Issue issue(Severity severity, List<Finding> findings) {
         List<Integer> ids = findings.stream().map(Finding::node).toList();
         Optional<Problem> problem =
                 diagnoses.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
-        // The node's name belongs to the recorded machine, and would send the operator to the wrong one.
+        // If the caller used another key, identify it by its address. The node's name is that of the enrolled machine,
+        // and would send the operator to the wrong machine.
         String source = findings.get(0).source().replaceFirst(":\\d+$", "");
         String others = ids.size() > 1 ? ", and " + (ids.size() - 1) + " more" : "";
         String subject = source.isEmpty() ? Issue.naming(ids) : "ID " + ids.get(0) + " from " + source + others;

@@ -81,8 +81,9 @@ public record RegistryActions(
      * does not own the namespace. The user's account is checked again, because the forwarding gateway may not have
      * received the account's latest change yet (I2).
      *
-     * <p>This gateway first catches up with the store. It could otherwise remove a node before it has received the
-     * node's revocation or certificate block, and then accept the node's next registration (E4).
+     * <p>Before it acts, this gateway catches up with the store. The action may be the removal of a node that was just
+     * revoked or blocked. A gateway that had not yet received the revocation would remove the node, and then let it
+     * register again (E4).
      *
      * @param mayOperate tests whether the given user may change the given namespace
      */
@@ -117,7 +118,8 @@ public record RegistryActions(
             }
             case REMOVE_REVOKED_NODE -> {
                 NodeId node = NodeId.of(action.getRemoveRevokedNode().getNodeId());
-                // A forgotten id is free, so a new node may already have it.
+                // If the revoked identity has since been removed, a new node may have enrolled with the same ID. That
+                // node must stay registered.
                 yield hasNoEnrolledKey.test(new Caller.NodeCaller(namespace.name(), node))
                         ? submit.apply(new RemoveNode(node, 0, RemoveNode.Kind.REVOCATION, "", clock.instant()))
                         : CompletableFuture.completedFuture(outcome(""));

@@ -24,7 +24,9 @@ public record IncidentStrip(TimeAxis axis, double recordedFrom, List<Mark> marks
 
     private static final Duration TICK_INTERVAL = Duration.ofHours(6);
 
-    /** A period of a minute would otherwise be narrower than a pixel. */
+    /**
+     * The minimum width of a mark, in percent. Without it, an incident of one minute would be narrower than a pixel.
+     */
     private static final double MIN_WIDTH = 0.6;
 
     /** A label that is closer than this to an end of the axis would be cut off. */

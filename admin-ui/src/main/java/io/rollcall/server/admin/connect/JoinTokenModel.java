@@ -67,7 +67,9 @@ public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instan
         return identity == null || identity.nodeId().isPresent();
     }
 
-    /** Returns whether the last step is done, even if the token has since been refused to another key. */
+    /**
+     * Returns whether the last step is done. That stays true if another machine is later refused with the same token.
+     */
     public boolean isComplete() {
         return steps.get(steps.size() - 1).isDone();
     }

@@ -1,8 +1,10 @@
 package io.rollcall.server.admin.connect;
 
 /**
- * A language or a command for which the "Connect a node" page shows sample code. Trying a sample must not use up the
- * real cluster's bootstrap, so the shell commands only list the node (B8), and the programs need the user's own code.
+ * A language or a command for which the "Connect a node" page shows sample code.
+ *
+ * <p>A user who only tries a sample must not bootstrap the real cluster by accident. The shell commands therefore
+ * register a node that is not leader-eligible (B8), and the programs do not run until the user adds code.
  */
 public enum Language {
     SHELL("Shell", "--target %s \\\n  ", """

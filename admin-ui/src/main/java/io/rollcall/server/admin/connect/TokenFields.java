@@ -37,7 +37,8 @@ public record TokenFields(String identity, String uses, String lifetime, boolean
 
     /** @throws IllegalArgumentException if a field is invalid; the message names it */
     JoinTokenOptions parse() {
-        // The options refuse 0 with a message that gives the valid range.
+        // Text that is not a number becomes 0, which JoinTokenOptions refuses with a message that gives the valid
+        // range.
         int maxUses = uses.matches("[0-9]{1,9}") ? Integer.parseInt(uses) : 0;
         Duration duration = Parameters.duration("token lifetime", lifetime);
         if (identity.isEmpty() || identity.matches("[0-9]+-[0-9]+")) {

@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * @param auditHead the head of the audit log's latest checkpoint, or empty if the user may not see it
  * @param isTab whether the list is the Events tab of the query's namespace
- * @param dataDir the argument with which a command finds the audit log
+ * @param dataDir the data directory as an argument for the audit commands that the page shows
  */
 public record EventsModel(
         EventQuery query, FoldedEvents page, Optional<String> auditHead, boolean isTab, String dataDir) {
@@ -54,7 +54,9 @@ public record EventsModel(
         };
     }
 
-    /** Returns the time at which the list ends, unless it covers the start of the selected period. */
+    /**
+     * Returns the time back to which events were searched, or empty if the search reached the selected period's start.
+     */
     public Optional<Instant> cutOff() {
         return page.since().filter(since -> query.period().from().stream().allMatch(since::isAfter));
     }

@@ -40,7 +40,8 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
 
     /**
      * One namespace's section of the map. {@code cells} holds its node states in the run-length encoding described
-     * above, and {@code names} the machines' names. A large cluster has them only for a few nodes that are not ready.
+     * above, and {@code names} the machines' names. For a large cluster, {@code names} has only the first few nodes
+     * that are not ready.
      */
     public record Group(
             String name,

@@ -71,7 +71,9 @@ final class EventStream implements WriteListener, AsyncListener {
         send();
     }
 
-    /** Shows the page that the connection still works, unless an event is already waiting to be sent. */
+    /**
+     * Sends a ping, from which the page learns that the connection works. Does nothing if an event is already waiting.
+     */
     void ping() {
         synchronized (this) {
             if (pendingEvent != null) {

@@ -10,7 +10,7 @@ final class SseEvents {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** This is an event instead of a comment line, because browsers hide comments from scripts. */
+    /** The keep-alive message. It is an event instead of the usual SSE comment, because scripts cannot see comments. */
     static final String PING = format("ping", Map.of());
 
     private SseEvents() {}

@@ -97,7 +97,8 @@ final class StreamGroup {
             return;
         }
         gateway = gateway.refreshed();
-        // A team's role ends with the namespace's record, but the pages that show the namespace must still drop it.
+        // A team loses its role in a namespace when the namespace is deleted. Its open pages must still refresh to drop
+        // that namespace, so also accept the names that this group has reported before.
         subscribed.stream()
                 .filter(name -> gateway.access().canView(name) || reported.containsKey(name))
                 .forEach(name -> pendingChanges.add(name));

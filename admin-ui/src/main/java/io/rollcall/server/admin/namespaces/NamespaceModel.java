@@ -26,7 +26,7 @@ import java.util.Optional;
  *     because the page then draws the nodes in a circle instead (see {@link #ring}).
  * @param hour the charts of the last hour, or empty if the namespace has no history
  * @param isManaged whether the gateway issues the namespace's credentials
- * @param idleStatus what keeps a throwaway namespace, or empty for any other namespace
+ * @param idleStatus for a namespace that is deleted when idle, a text that says why it still exists; otherwise empty
  * @param access the signed-in user's roles
  * @param now the time of rendering
  */

@@ -27,7 +27,7 @@ import java.util.List;
 public record NamespacePage(Pages pages, Clock clock) {
     private static final int MAX_CHANGES = 5;
 
-    /** Covers all of a namespace's stored incidents, and all stored gaps. */
+    /** A limit that is high enough for all stored incidents of a namespace, and all stored gaps in the recording. */
     private static final int MAX_PERIODS = 100;
 
     public void register(RoutesConfig routes) {

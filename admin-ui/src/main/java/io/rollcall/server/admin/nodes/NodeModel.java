@@ -120,7 +120,10 @@ public record NodeModel(
         return report.flatMap(details -> details.node().likelyCause()).map(LikelyCause::label);
     }
 
-    /** Returns the issues that concern this node. A shared address matters even if the node is ready. */
+    /**
+     * Returns the issues that concern this node. An address that it shares with another node is listed even if it is
+     * ready.
+     */
     public List<Issue> issues() {
         List<Issue> others = cluster.issues().stream()
                 .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
@@ -132,7 +135,10 @@ public record NodeModel(
         return issues;
     }
 
-    /** Returns the issues that explain why this node is not ready: its own, or else those that it results from. */
+    /**
+     * Returns the issues that explain why this node is not ready. If no issue names this node or its reason, returns
+     * the issues of the other nodes, which may be what this node is waiting for.
+     */
     private List<Issue> explain(List<Issue> candidates) {
         Optional<NodeHealth> health = row.flatMap(NodeRow::notReady);
         List<Issue> all = health.isEmpty() ? List.of() : candidates;
@@ -147,7 +153,10 @@ public record NodeModel(
                         .toList();
     }
 
-    /** Returns the address of the newest connection to this gateway, if none has the source of the registration. */
+    /**
+     * Returns the host from which the node now connects to this gateway, if that differs from the host from which it
+     * registered. Returns empty if the node has no connection here, or still has one from the original host.
+     */
     public Optional<String> changedSource() {
         NodeReport details = report.orElseThrow();
         List<String> hosts = details.connections().stream()
@@ -158,7 +167,10 @@ public record NodeModel(
                 : Optional.of(hosts.get(hosts.size() - 1));
     }
 
-    /** Returns the metadata ordered by key. A supervisor's status is quoted, because it could pass for the gateway's own text. */
+    /**
+     * Returns the metadata ordered by key. The status that {@code rollcall run} reports is put in quotation marks, so
+     * that a node's text cannot be mistaken for a message from the gateway.
+     */
     public TreeMap<String, String> metadata() {
         TreeMap<String, String> metadata =
                 new TreeMap<>(report.orElseThrow().node().details().metadata());

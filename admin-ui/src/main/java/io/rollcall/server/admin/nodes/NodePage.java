@@ -71,7 +71,8 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
                 report,
                 managed.isPresent(),
                 row,
-                // The cluster's issues describe a node that is merely absent.
+                // Omit missing heartbeats as a problem, because the cluster's issues on the same page already report
+                // them.
                 diagnosis.problem().filter(problem -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT),
                 isClustered,
                 events,

@@ -43,8 +43,9 @@ public record Groups(List<String> names, String diagnosis) {
     }
 
     /**
-     * Zitadel maps each role to an object that lists the organizations that have granted it. A key with a value such
-     * as {@code false} or an empty object does not state a membership, so it must not grant a role.
+     * Returns the groups in a claim's value. Some providers send an object whose keys are the groups: Zitadel maps each
+     * role to the organizations that have granted it. A key whose value is {@code false} or an empty object does not
+     * state a membership, so it is skipped.
      */
     private static List<?> elements(Object value) {
         if (value instanceof Map<?, ?> object) {

@@ -38,7 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OidcClient {
 
-    /** A longer ID token is omitted from the sign-out URL, because many servers limit a URL to 8 KiB. */
+    /**
+     * An ID token that is longer than this is omitted from the sign-out URL, because many servers limit a URL to 8 KiB.
+     */
     private static final int MAX_ID_TOKEN_HINT_LENGTH = 7_000;
 
     private final OidcSettings settings;

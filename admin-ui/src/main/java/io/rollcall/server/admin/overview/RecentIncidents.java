@@ -13,7 +13,7 @@ public record RecentIncidents(IncidentReport report, Instant now) {
         return new RecentIncidents(incidents.ofAll(now.minus(IncidentStrip.LENGTH), MAX_PERIODS), now);
     }
 
-    /** Returns whether recording began during the last day, so that the earlier hours only appear to be quiet. */
+    /** Returns whether recording began less than a day ago, in which case earlier incidents may be missing. */
     public boolean isIncomplete() {
         return report.recordedSince().isAfter(now.minus(IncidentStrip.LENGTH));
     }

@@ -43,7 +43,7 @@ public record Totals(
                 backup);
     }
 
-    /** Omits the muted clusters, which {@link #muted} counts. */
+    /** Counts the clusters that have this health. Muted clusters are left out, because {@link #muted} counts them. */
     public long count(Health health) {
         return namespaces.stream()
                 .filter(namespace ->

@@ -5,9 +5,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the commands in a remedy, which puts them in single quotes because it also appears in logs and terminals. */
+/**
+ * Finds the commands in the text of a remedy, so that pages can format them as code. Remedies mark commands with single
+ * quotes instead of markup, because the same text appears in logs and terminals.
+ */
 public final class Advice {
-    /** A remedy may quote a tenant's text, so a match must not contain characters that are special to a shell. */
+    /**
+     * Matches a quoted command. A remedy may include text that a tenant wrote, so the pattern excludes characters that
+     * are special to a shell. A page could otherwise offer a tenant's shell code as a command to copy.
+     */
     private static final Pattern COMMAND =
             Pattern.compile("'((?:rollcall|rollcall-gateway|journalctl|systemctl|kubectl|etcdctl) [\\w ./:=,-]+)'");
 

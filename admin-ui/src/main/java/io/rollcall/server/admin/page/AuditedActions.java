@@ -29,14 +29,19 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Executes user actions, each only after it has been recorded in the audit log. An executed action is always recorded,
- * so the rate of actions is limited instead of the rate of records. Thread-safe.
+ * Executes user actions, each only after it has been recorded in the audit log. Thread-safe.
+ *
+ * <p>The record of an executed action must never be dropped. To keep users from flooding the log, this class therefore
+ * limits the rate of the actions themselves.
  */
 public final class AuditedActions {
 
     private static final Logger log = LoggerFactory.getLogger(AuditedActions.class);
 
-    /** How often a user or team may perform one type of action within {@link #WINDOW}, except for a global administrator. */
+    /**
+     * How often a user or team may perform one type of action within {@link #WINDOW}. Administrators of all namespaces
+     * have no limit.
+     */
     private static final int MAX_ACTIONS = 100;
 
     private static final Duration WINDOW = Duration.ofMinutes(10);
@@ -77,7 +82,8 @@ public final class AuditedActions {
         }
         UserAction charged = recorded(viewer, operation, reason).chargedTo(team == null ? mainTeam(viewer) : team.id());
         return execute(ctx, viewer.name(), charged, () -> {
-            // Writing the audit record can be slow, and changes to the registry ignore the actor's conditions.
+            // Check the session or token again, because it may have been revoked while the audit record was being
+            // written. Changes to the registry do not check the actor's write conditions, so they would not notice.
             if (!viewer.isValid().getAsBoolean()) {
                 throw new WriteConflictException();
             }
@@ -103,14 +109,20 @@ public final class AuditedActions {
         requireGatewayAdministrator(ctx, "manage accounts and API tokens");
     }
 
-    /** Like {@link #requireRole}, for a request whose body has not been parsed yet. */
+    /**
+     * Refuses a request with 403, and records the refusal, unless the user administers all namespaces. Unlike
+     * {@link #requireRole}, this needs no operation, so it can run before the request's body is parsed.
+     */
     public void requireGatewayAdministrator(Context ctx, String activity) {
         if (!Viewer.isGlobalAdministrator(ctx)) {
             throw forbidden(ctx, "Only administrators of all namespaces can " + activity + ".");
         }
     }
 
-    /** Refuses a personal or team token, whose holder could otherwise obtain access that outlasts the token's owner. */
+    /**
+     * Refuses the request with 403 if it uses a personal or team token. Such a token must not create accounts or other
+     * tokens, because those would keep working after the token's owner has lost access.
+     */
     public void requireMayGrantAccess(Context ctx) {
         if (CallerNames.isOwnedToken(Viewer.of(ctx).name())) {
             throw forbidden(
@@ -142,7 +154,10 @@ public final class AuditedActions {
         return execute(ctx, viewer.name(), userAction.chargedTo(mainTeam(viewer)), action);
     }
 
-    /** Returns the ID of the team in which the user has the highest role, or null if the user acts for no team. */
+    /**
+     * Returns the ID of the team whose share of the audit log holds the user's records: the team in which the user has
+     * the highest role. Returns null for an administrator of all namespaces, and for a user without a team.
+     */
     private static @Nullable String mainTeam(Viewer viewer) {
         if (viewer.access().canManageAccounts()) {
             return null;

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 public final class Formats {
 
     /**
-     * The time zone of all clock times that pages show or accept. It is that of the logs and the API, and does not
-     * depend on the user, because users share renderings. A page must name it wherever it shows a clock time.
+     * The time zone of all clock times that pages show or accept, which is also that of the logs and the API. It cannot
+     * depend on the user, because a rendered page is cached for several users. A page must name the zone wherever it
+     * shows a clock time.
      */
     public static final ZoneId ZONE = ZoneId.of("UTC");
 

@@ -42,8 +42,8 @@ public final class Pages {
     }
 
     /**
-     * Marks every response to a refresh, including errors. A page cannot otherwise distinguish them from the responses
-     * of a proxy, such as its sign-in page.
+     * Adds a header to every response to a refresh, including errors. By this header, {@code live.js} distinguishes the
+     * gateway's responses from those of a proxy, such as the proxy's sign-in page.
      */
     public static void markRefreshes(RoutesConfig routes) {
         routes.before(ctx -> {
@@ -158,7 +158,10 @@ public final class Pages {
                 "nav", "part/nav.jte", NavigationModel.of(isClustered, facade.access(), active, facade.namespaces())));
     }
 
-    /** A gateway that is behind shows only an error page, which needs no banner. */
+    /**
+     * Renders the warning that the gateway's state is stale. A gateway that knows that others have newer state serves
+     * only an error page, so it shows no banner.
+     */
     private RenderedPart banner() {
         return render(new Part("stale", "part/stale.jte", freshness.isBehind() ? Duration.ZERO : freshness.age()));
     }

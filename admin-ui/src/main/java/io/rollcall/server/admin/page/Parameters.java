@@ -86,7 +86,7 @@ public record Parameters(Context request) {
         return number;
     }
 
-    /** Parses a time as in RFC 3339. A form's field omits the offset, which is then that of {@link Formats#ZONE}. */
+    /** Parses a time as in RFC 3339. A time without an offset, as a form submits it, is in {@link Formats#ZONE}. */
     public Optional<Instant> instant(String name) {
         String value = text(name);
         if (value.isEmpty()) {

@@ -70,7 +70,10 @@ final class RefreshHandler {
      */
     private record ResponseKey(RenderKey renderKey, List<String> hashes) {}
 
-    /** An entry is useless after its tick, and must not keep its memory until other pages displace it. */
+    /**
+     * Returns a cache builder whose entries expire soon. An entry is useless after the next tick, and would otherwise
+     * occupy memory until the cache is full.
+     */
     private static Caffeine<Object, Object> newCache() {
         return Caffeine.newBuilder()
                 .maximumWeight(MAX_CACHE_WEIGHT)
@@ -83,7 +86,10 @@ final class RefreshHandler {
         return ctx.method().equals(HandlerType.GET) && "true".equals(ctx.header("HX-Request"));
     }
 
-    /** Returns the key of the requested page. It must be read before the page's content. */
+    /**
+     * Returns the cache key of the requested page. Call this before reading the page's data. In the opposite order,
+     * data from before a change could be cached under the tick that announces the change.
+     */
     RenderKey key(Context ctx) {
         RoleBindings access = Viewer.of(ctx).access();
         return new RenderKey(access, ctx.path() + "?" + ctx.queryString(), tick.applyAsLong(access));

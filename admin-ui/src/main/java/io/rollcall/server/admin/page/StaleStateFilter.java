@@ -15,8 +15,9 @@ import java.util.List;
  * Handles requests while the gateway's state is stale (R2). API responses then carry the age of the state in the
  * {@code Age} header (RFC 9111 §5.1).
  *
- * <p>If the gateway is also behind, it may have missed the removal of an account or an API token (I2). This filter
- * therefore runs before authentication and responds with 503. Only assets and monitoring endpoints stay available.
+ * <p>If another gateway is known to have newer state, this gateway is "behind", and may have missed the removal of an
+ * account or an API token (I2). For that case, this filter runs before authentication and responds with 503. Only
+ * assets and monitoring endpoints stay available.
  */
 public record StaleStateFilter(Freshness freshness, Pages pages, List<MonitoringEndpoint> monitoring) {
     private static final String RETRY_SECONDS = "5";
@@ -47,7 +48,8 @@ public record StaleStateFilter(Freshness freshness, Pages pages, List<Monitoring
     private void refuse(Context ctx) {
         HttpStatus status = HttpStatus.SERVICE_UNAVAILABLE;
         ctx.status(status).header(Header.RETRY_AFTER, RETRY_SECONDS).skipRemainingHandlers();
-        // Prometheus retries on the same connection, so a load balancer would never send it to another gateway.
+        // Close the connection, so that a load balancer can send the retry to another gateway. Prometheus would
+        // otherwise keep retrying on this connection.
         ctx.header(Header.CONNECTION, "close");
         if (Problem.isJson(ctx)) {
             Problem.json(ctx, status, BEHIND_MESSAGE);

@@ -75,8 +75,8 @@ public final class ApiTokenAuthenticator {
     }
 
     /**
-     * Returns the resolved roles of an API token, or empty if the secret is not valid. Also returns empty while
-     * the gateway is behind, because the token may have been removed at another gateway (I2).
+     * Returns the resolved roles of an API token, or empty if the secret is not valid. Also returns empty while other
+     * gateways have newer state than this one, because the token may have been removed at another gateway (I2).
      */
     public Optional<RoleBindings> accessOf(String secret) {
         Optional<ApiToken> found = tokens.find(secret).filter(token -> !freshness.isBehind());

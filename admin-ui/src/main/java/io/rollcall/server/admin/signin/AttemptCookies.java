@@ -25,7 +25,7 @@ public final class AttemptCookies {
     private static final int STATE_CHARACTERS_IN_NAME = 8;
     private static final Duration LIFETIME = Duration.ofMinutes(10);
 
-    /** A cookie has up to 1 KiB, and the server refuses a request whose headers exceed 8 KiB. */
+    /** The most attempt cookies per browser. Each has up to 1 KiB, and the server refuses headers that exceed 8 KiB. */
     private static final int MAX_ATTEMPTS = 5;
 
     private final CookieSigner signer;
@@ -76,7 +76,7 @@ public final class AttemptCookies {
                 .toList();
     }
 
-    /** Only the last field can contain a dot, because the random values are base64url strings. */
+    /** Joins the attempt's fields with dots. That is unambiguous, because only the last field can contain a dot. */
     private static String encode(SignInAttempt attempt) {
         String began = Long.toString(attempt.began().toEpochMilli());
         return String.join(

@@ -62,7 +62,8 @@ public record AuthFilter(
             return;
         }
         String cookie = SessionCookie.read(ctx);
-        // A sign-in proxy may add a bearer token of its own to each request of a browser.
+        // A sign-in proxy may add its own bearer token to each request of a browser. If the request has a session
+        // cookie, ignore any token that does not look like one of Rollcall's.
         Optional<String> token = BearerHeader.token(ctx.header(Header.AUTHORIZATION))
                 .filter(secret -> cookie == null || ApiTokens.hasPrefix(secret));
         if (Problem.isJson(ctx) && token.isPresent()) {

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring, Tenants tenants)
         implements CallerIdentifier {
-    /** Holds the largest trust bundle, CRL and key set in base64. */
+    /**
+     * The body limit for applying a namespace. It fits the largest trust bundle, CRL and key set, encoded in base64.
+     */
     private static final int MAX_DEFINITION_BYTES = 9 << 20;
 
     @Override

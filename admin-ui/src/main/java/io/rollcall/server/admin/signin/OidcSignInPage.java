@@ -86,8 +86,9 @@ public final class OidcSignInPage {
         if (sessions.peek(SessionCookie.read(ctx)).isPresent()) {
             ctx.redirect(next, HttpStatus.SEE_OTHER); // The user has signed in from another tab in the meantime.
         } else if (origin.differsFromRequest(ctx) && ctx.queryParam("redirected") == null) {
-            // The attempt's cookie must be set for the host that receives the callback. The parameter prevents a
-            // redirect loop behind a proxy that replaces the Host header.
+            // The browser came to another host than console-url, to which the provider will send it back. Redirect to
+            // console-url first, so that the attempt's cookie is set for that host. The parameter "redirected" prevents
+            // a loop behind a proxy that replaces the Host header.
             URI external = origin.resolve(ctx, NextPage.withNext(PATH, next) + "&redirected=true");
             ctx.redirect(external.toString(), HttpStatus.SEE_OTHER);
         } else {
@@ -151,7 +152,10 @@ public final class OidcSignInPage {
         void run() throws IOException, OidcSignInException;
     }
 
-    /** Runs a step within the limits. Every request to the provider and every log line must pass through here. */
+    /**
+     * Runs a step of the sign-in within the limits on concurrency and failures. Anyone can start a sign-in, so all code
+     * that calls the provider or writes to the log must run through this method.
+     */
     private void callProvider(Context ctx, String next, Step step) {
         String address = ctx.req().getRemoteAddr();
         if (!slots.tryAcquire()) {

@@ -181,7 +181,10 @@ public final class Sessions implements SignIns {
                 .isPresent();
     }
 
-    /** An open stream or request must not keep a role that its session has lost. */
+    /**
+     * Returns whether the stored session is valid, and still has the roles that it had when {@code seen} was read. If
+     * the session has lost a role, its open streams and running requests must stop.
+     */
     private boolean isValidFor(StoredSession stored, BrowserSession seen) {
         return isValid(stored) && stored.session().access().equals(seen.access());
     }
@@ -195,8 +198,9 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Removes every session's role in a deleted namespace. An OIDC user receives that role again at each sign-in, so
-     * ending the session would let a team sign the user out repeatedly, by creating and deleting the name.
+     * Removes every session's role in a deleted namespace. The sessions stay open. An OIDC user receives the role again
+     * at each sign-in, so ending them would let a team sign that user out repeatedly, by creating and deleting the
+     * namespace.
      */
     public void removeRoles(String namespace, List<Change> conditions) throws IOException {
         for (StoredSession stored : sessions.matching(
@@ -286,8 +290,9 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Orders sessions by the number of sessions in their group, so that a tenant with many users evicts only its own
-     * sessions (I4). A user in several groups is ranked by the group that has the fewest sessions.
+     * Orders sessions so that those of the group with the most sessions come first, and are evicted first. A tenant
+     * with many users therefore evicts only its own sessions (I4). A user in several groups is ranked by the group that
+     * has the fewest sessions.
      */
     private Comparator<StoredSession> busiestFirst(List<StoredSession> all, Function<Payer, Object> group) {
         Multiset<Object> counts = HashMultiset.create();

@@ -59,7 +59,8 @@ public record SignInPage(
 
         Optional<String> device = accounts.find(user).flatMap(named -> DeviceCookie.read(ctx, named));
         Client client = new Client(ClientNetwork.of(address), user, device);
-        // A one-time password is too long to guess, so it needs no limit. This lets a reset lift a lockout.
+        // A correct one-time password bypasses the limiter, because it is too long to have been guessed. A password
+        // reset therefore also helps a user who is locked out by failed attempts.
         boolean hasOneTimePassword = accounts.isOneTimePassword(user, password)
                 && accounts.find(user).filter(accounts::isPasswordExpired).isEmpty();
         Optional<Duration> wait = hasOneTimePassword ? Optional.empty() : limiter.attempt(client);
@@ -73,7 +74,9 @@ public record SignInPage(
         }
         Optional<Account> account;
         try {
-            // The queue for unknown clients depends on the limiter, so an exempt attempt uses its account's own share.
+            // An attempt with a one-time password bypasses the limiter, so its holder could flood the queue that all
+            // unknown clients share. Use the queue for known clients instead, in which each account has a limited
+            // share.
             account = accounts.verify(user, password, hasOneTimePassword || limiter.isKnown(client));
         } catch (PasswordHasher.BusyException e) {
             if (!hasOneTimePassword) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param command the command that makes a scheduled backup of this gateway
  */
 public record BackupView(Optional<Instant> last, boolean isClustered, String command, Instant now) {
-    /** The threshold of the alert RollcallBackupOld, by which a daily backup has been missed. */
+    /** The age at which a daily backup counts as missed. The alert RollcallBackupOld has the same threshold. */
     private static final Duration MAX_AGE = Duration.ofHours(36);
 
     /** Returns the age of the last backup, which must exist. An hour or more is rounded down to whole hours. */
@@ -27,7 +27,10 @@ public record BackupView(Optional<Instant> last, boolean isClustered, String com
         return last.filter(BackupStamp.UNREADABLE::equals).isPresent();
     }
 
-    /** Never true in a gateway cluster, in which a backup at any gateway is enough. */
+    /**
+     * Returns whether the last backup is too old. Always false in a gateway cluster, where another gateway may have
+     * made a newer one.
+     */
     public boolean isOverdue() {
         return !isClustered
                 && last.filter(time -> time.plus(MAX_AGE).isBefore(now)).isPresent();

@@ -90,7 +90,10 @@ public record EventQuery(
         return visible.isEmpty() || visible.get().contains(event.namespace());
     }
 
-    /** The text is sought only in the fields that the user may see, because a match would reveal a hidden field. */
+    /**
+     * Returns whether the event passes all filters. The text is searched for only in the fields that the user may see,
+     * because a match in a hidden field would reveal its content.
+     */
     public boolean matches(GatewayEvent event) {
         return isVisible(event)
                 && event.id().compareTo(end()) < 0

@@ -26,7 +26,9 @@ import java.util.regex.Pattern;
  * @param since see {@link EventPage#since}
  */
 public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Instant> since) {
-    /** After a longer pause, the same event probably belongs to another incident, and starts a new row. */
+    /**
+     * The longest time between repeats in one row. After a longer pause, the event probably belongs to a new incident.
+     */
     private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 
     private static final int EVENTS_PER_ROW = 5;
@@ -53,7 +55,8 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
     /**
      * Reads a bounded number of events, and folds them into at most as many rows as the query's limit.
      *
-     * @param source must omit the fields that the user may not see, because the rows reveal which events differ
+     * @param source returns the events for a query. It must omit the fields that the user may not see, because the
+     *     grouping would reveal whether those fields differ.
      */
     public static FoldedEvents of(EventQuery query, Function<EventQuery, EventPage> source) {
         EventPage page = source.apply(query.limitedTo(Math.min(query.limit() * EVENTS_PER_ROW, MAX_EVENTS)));
@@ -82,7 +85,10 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
         return new FoldedEvents(rows.stream().map(Row::new).toList(), hasOlder ? last : Optional.empty(), page.since());
     }
 
-    /** Ignores the caller's port and the numbers in the message, which change with each attempt. */
+    /**
+     * Returns the values that must be equal for events to share a row. The caller's port and the numbers in the message
+     * are left out, because they change with each attempt.
+     */
     private static List<?> key(GatewayEvent event) {
         return List.of(
                 event.namespace(),

@@ -12,16 +12,18 @@ import java.util.Optional;
  *
  * @param periods the ongoing ones first, and then those that ended last
  * @param hasOlder whether further periods match, which the limit has excluded
- * @param recordedSince the time before which the absence of a period means nothing
+ * @param recordedSince the time at which recording began; earlier incidents are unknown
  */
 public record IncidentReport(List<Period> periods, boolean hasOlder, Instant recordedSince) {
 
     /**
-     * @param namespace empty if the health is unknown, which applies to all namespaces
-     * @param health down, degraded or unknown
+     * An incident, or a time in which no gateway could record incidents.
+     *
+     * @param namespace the incident's namespace, or empty for a gap in the recording, which applies to all namespaces
+     * @param health down or degraded for an incident, and unknown for a gap
      * @param end empty while the period lasts
-     * @param cause a code, such as the cause of an issue
-     * @param muteReason the reason of the mute during which the period began
+     * @param cause a machine-readable code, such as the cause of an issue
+     * @param muteReason the reason for the mute, if the cluster was muted when the period began
      */
     public record Period(
             Optional<String> namespace,

@@ -11,10 +11,12 @@ import java.util.List;
  */
 public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
 
-    /** A link to the page with the details and buttons. Its label names what that page has, and gives no advice. */
+    /** A link to the page on which the user can inspect or fix the issue. The label only names that page's content. */
     public record Action(String label, String path) {}
 
-    /** Returns an element ID that outlasts a refresh, so that the row stays unfolded and keeps the keyboard focus. */
+    /**
+     * Returns an element ID that is the same after a refresh, so that the row stays open and keeps the keyboard focus.
+     */
     public String id() {
         String scope = namespaces.isEmpty()
                 ? Integer.toHexString(issue.summary().hashCode())

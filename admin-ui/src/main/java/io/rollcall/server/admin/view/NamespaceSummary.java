@@ -39,7 +39,10 @@ public record NamespaceSummary(
         ClusterHealth cluster,
         Optional<Mute> mute,
         List<Issue> issues) {
-    /** The causes that concern the gateway or credentials. No planned work on a cluster explains them. */
+    /**
+     * The causes of issues that stay visible during a mute. They concern the gateway or credentials, so planned work on
+     * the cluster does not explain them.
+     */
     private static final Set<String> NEVER_MUTED = Stream.concat(
                     Stream.of(AlarmType.values()).map(type -> type.name().toLowerCase(Locale.ROOT)),
                     Stream.of("store_unwritable", "clock_skew"))
@@ -66,7 +69,10 @@ public record NamespaceSummary(
         return cluster.health();
     }
 
-    /** Returns the issues that need attention, most severe first. A mute leaves out those of the cluster itself. */
+    /**
+     * Returns the issues that need attention, most severe first. While the cluster is muted, only the issues about the
+     * gateway and about credentials remain.
+     */
     public List<Issue> unmutedIssues() {
         return mute.isEmpty()
                 ? issues

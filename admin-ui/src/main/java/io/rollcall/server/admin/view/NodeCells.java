@@ -21,8 +21,10 @@ import java.util.stream.Stream;
  */
 public record NodeCells(int nodesPerCell, List<Cell> cells) {
     /**
+     * A cell for one or more nodes with adjacent IDs.
+     *
      * @param firstId the lowest id among the cell's nodes
-     * @param state the state among theirs that {@link NodeState} declares last
+     * @param state the worst of the nodes' states, which is the one that {@link NodeState} declares last
      */
     public record Cell(int firstId, NodeState state, boolean hasLeader) {
         private Cell merge(Cell next) {

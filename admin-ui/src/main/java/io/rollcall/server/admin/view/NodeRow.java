@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * An entry of a namespace's node list: a node that is registered, missing or enrolled, or an enrolled operator or
  * reader.
  *
- * @param health present for a listed node and for a missing member
+ * @param health present if the node is in the registry, or is an absent member that its cluster still expects
  * @param certificateExpiry when the certificate of a node with an external CA expires, or empty unless that node is
  *     connected to this gateway
  */

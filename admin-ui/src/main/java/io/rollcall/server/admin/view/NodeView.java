@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param claim the node's last report of which node is the leader, or empty if the node has sent no report since
  *     the gateway started
  * @param likelyCause the problem with the node's credentials that explains why the node is not active, if any
- * @param isOffered whether xDS and http_sd may offer the node, which they also do while it is suspected
+ * @param isOffered whether service discovery (xDS and Prometheus http_sd) may list the node. That holds for a ready
+ *     node, even while it is suspected.
  */
 public record NodeView(
         Node entry,

@@ -51,7 +51,9 @@ public final class AdminFacade {
     private final RoleBindings granted;
     private final RoleBindings access;
 
-    /** This is the only place where roles in teams become roles in namespaces. */
+    /**
+     * Resolves each role in a team to the same role in each of the team's current namespaces. No other code does this.
+     */
     private AdminFacade(Backend backend, RoleBindings granted) {
         this.backend = backend;
         this.granted = granted;
@@ -60,7 +62,7 @@ public final class AdminFacade {
                 : granted.resolve(backend.enrollment().state().teams());
     }
 
-    /** Creates a facade for any roles, so only the code that authenticates a request may use it. */
+    /** Creates facades. It accepts any roles, so it must be available only to the code that authenticates requests. */
     public interface Factory {
         AdminFacade forRoles(RoleBindings access);
 
@@ -89,12 +91,17 @@ public final class AdminFacade {
         return stored.withoutDeleted(backend.enrollment().state().teams());
     }
 
-    /** Returns somebody's stored roles with the current namespaces of their teams. Only for managers of accounts. */
+    /**
+     * Returns another user's stored roles, with each role in a team extended to the team's current namespaces. If this
+     * facade's user cannot manage accounts, the roles are returned unchanged.
+     */
     public RoleBindings resolve(RoleBindings stored) {
         return access.canManageAccounts() ? new AdminFacade(backend, stored).access : stored;
     }
 
-    /** Returns a role that could be granted in a team, or empty if the team does not exist. */
+    /**
+     * Returns the bindings that grant a role in a team, or empty if the team does not exist or the user may not see it.
+     */
     public Optional<RoleBindings> teamRole(String team, Role role) {
         return backend.enrollment()
                 .state()
@@ -192,7 +199,10 @@ public final class AdminFacade {
                 backend.clock().instant()));
     }
 
-    /** Returns the data directory as one word of a shell command, or a placeholder if the user is a tenant. */
+    /**
+     * Returns the data directory, quoted for a shell. A user without access to all namespaces gets a placeholder
+     * instead.
+     */
     public String dataDirArgument() {
         String path = access.canViewAll() ? backend.dataDir().toString() : "DATA_DIR";
         return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
@@ -282,8 +292,8 @@ public final class AdminFacade {
         Predicate<EnrolledIdentity> outdated = enrollment().outdated(name, now);
         for (EnrolledIdentity identity : identities) {
             Optional<NodeRow> node = Optional.ofNullable(rows.get(identity.name()));
-            // The store receives a renewal at most every ten minutes, so only those that this gateway has served
-            // since it started are exact. In a gateway cluster, another gateway may have served a later one.
+            // Renewals are written to the store at most every ten minutes. The time of the last one is therefore exact
+            // only if this gateway has served it since it started, and no other gateway can have served a later one.
             boolean isExact = !isClustered && !identity.renewedAt().isBefore(backend.startedAt());
             IdentityRow enrolled = new IdentityRow(identity, identity.state(now), outdated.test(identity), isExact);
             rows.put(
@@ -318,7 +328,7 @@ public final class AdminFacade {
 
     /**
      * Returns whether {@link #namespace} lists all running nodes, and includes every write that this gateway has
-     * answered (R1). Returns false if the namespace does not exist.
+     * acknowledged to a caller (R1). Returns false if the namespace does not exist.
      */
     public boolean hasCompleteNodeList(String name) {
         return find(name)

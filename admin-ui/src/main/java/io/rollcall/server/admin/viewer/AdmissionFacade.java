@@ -21,9 +21,8 @@ import java.util.Optional;
  *
  * <p>A tenant's administrator may block that tenant's certificates.
  *
- * <p>A method throws an {@link IOException} if the change cannot be stored. In that case nothing has changed. The
- * exception is a {@link WriteConflictException} if another request changed the block or the actor's
- * account first.
+ * <p>A method throws an {@link IOException} if the store did not confirm the change. The exception is a
+ * {@link WriteConflictException} if another request changed the block or the actor's account first.
  */
 public final class AdmissionFacade {
     /**
@@ -32,7 +31,10 @@ public final class AdmissionFacade {
      */
     static final int MAX_BLOCKS = 1_000;
 
-    /** The memory budget never refuses this many blocks, which are also the remedy for a CRL that it has refused. */
+    /**
+     * The number of blocks that a namespace may add even if its memory budget is exhausted. If the budget has refused
+     * the namespace's CRL, blocking is the remaining way to lock out a certificate.
+     */
     static final int GUARANTEED_BLOCKS = 100;
 
     private final CertificateBlocklist blocks;

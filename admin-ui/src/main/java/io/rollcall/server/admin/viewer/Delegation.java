@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Whether a user may create, configure or delete a namespace as an administrator of its team.
  *
  * @param team the team for which the user acts, or null if no role in a team permits the change
- * @param hint text that follows a refusal, and explains to a team's administrator what is not delegated; may be empty
+ * @param hint a sentence to append to the refusal, which explains why the role in the team is not enough; may be empty
  */
 public record Delegation(@Nullable Team team, String hint) {
     public static final Delegation NONE = new Delegation(null, "");
@@ -30,8 +30,9 @@ public record Delegation(@Nullable Team team, String hint) {
     private static final String IDLE_TIME = "delete-when-idle";
 
     /**
-     * The only fields that a team may set. Quotas divide the gateway's capacity, and external trust and Kubernetes rules
-     * make the gateway fetch URLs and accept other issuers. A new field stays central until it is added here.
+     * The only fields that a team's administrator may set. All others, including any new field, require an
+     * administrator of all namespaces. Quotas are excluded because they divide the gateway's capacity. External trust
+     * and Kubernetes rules are excluded because they make the gateway fetch URLs and accept other issuers.
      */
     static final Set<String> TEAM_FIELDS = Set.of(
             Setting.HEARTBEAT_INTERVAL.name(),
@@ -42,8 +43,10 @@ public record Delegation(@Nullable Team team, String hint) {
             IDLE_TIME);
 
     /**
-     * @param owner the team that has or would get the namespace, if the user administers it
-     * @param isExternal whether the namespace exists with external trust
+     * Decides whether the user's role in a team permits setting these fields of a namespace.
+     *
+     * @param owner the team that owns the namespace or would own it, or empty if the user does not administer that team
+     * @param isExternal whether the namespace exists and has an external CA
      */
     static Delegation of(RoleBindings access, Optional<Team> owner, boolean isExternal, Collection<String> fields) {
         if (owner.isEmpty()) {
@@ -72,7 +75,10 @@ public record Delegation(@Nullable Team team, String hint) {
         return fields;
     }
 
-    /** Returns the fields that a change sets. Its write must require that the record is still {@code previous}. */
+    /**
+     * Returns the fields that a change sets. Fields are compared with {@code previous}, so the caller must store the
+     * change only if the record still equals {@code previous}.
+     */
     public static List<String> fields(
             NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         List<String> fields = new ArrayList<>(changes.values().keySet());
@@ -83,7 +89,10 @@ public record Delegation(@Nullable Team team, String hint) {
         return fields;
     }
 
-    /** Includes the values that are unchanged, because writing them could undo a concurrent change. */
+    /**
+     * Returns the fields that applying a definition sets. A field counts even if it already has the given value,
+     * because writing that value could undo a concurrent change by an administrator of all namespaces.
+     */
     public static List<String> fields(NamespaceDefinition definition) {
         if (!(definition instanceof Managed managed)) {
             return List.of(ExternalTrust.BUNDLE);

@@ -104,9 +104,10 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Returns whether an editable namespace already has these settings in the store. Blocks.
+     * Returns whether a namespace already has these settings, so that a request for them would change nothing. Returns
+     * false for a namespace that a configuration file defines. Blocks on the store.
      *
-     * @param issuing computes the requested rules from those of a managed namespace, or is null for any namespace
+     * @param issuing computes the requested issuance rules from the current ones, or is null if the request has none
      */
     public boolean hasSettings(String name, NamespaceSettings own, @Nullable UnaryOperator<IssuanceRules> issuing) {
         try {
@@ -127,7 +128,7 @@ public final class EnrollmentFacade {
         }
     }
 
-    /** Returns the team that a namespace's record names. */
+    /** Returns the team that owns a namespace, or empty if it has none. */
     public Optional<Team> teamOf(String namespace) {
         return record(namespace)
                 .map(NamespaceRecord::team)
@@ -158,8 +159,10 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Requires an administrator of the scope, or a delegation. A delegated write requires that the team still exists, so
-     * a gateway whose cache is behind cannot let it reach the next team of that name.
+     * Checks that the user is an administrator of the scope, or may make the change as a team's administrator.
+     *
+     * <p>In the second case, the write also requires that the team still exists. A gateway with an outdated cache could
+     * otherwise let a deleted team's administrator change the namespaces of a new team with the same name.
      */
     private Administrator authorize(Actor actor, String scope, Supplier<Delegation> delegation)
             throws ChangeRefusedException {
@@ -203,8 +206,9 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Returns where a change requires the administrator role. Tenants cannot change their quotas, which divide the
-     * gateway's capacity, or their trust, because the gateway fetches the URL in a Kubernetes rule.
+     * Returns the scope in which a change requires the administrator role: the namespace itself, or all namespaces. The
+     * latter applies to quotas, which divide the gateway's capacity, and to the issuance rules, because the gateway
+     * fetches the URL in a Kubernetes rule.
      */
     public static String scope(NamespaceRecord namespace, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         return issuing != null
@@ -276,8 +280,9 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Returns the namespaces that have data but are not served, ordered by name. Never blocks. A user who has a role
-     * under one of these names may be the name's next user, so only the global role counts.
+     * Returns the namespaces that have data but are not served, ordered by name. Never blocks. The list is empty unless
+     * the user may view all namespaces. A role for one of these names is not enough, because it may be meant for a
+     * future namespace of that name, and the data may be another tenant's.
      */
     public List<NamespaceDeleter.Unserved> unserved() {
         return access.canViewAll() ? deleter.unserved() : List.of();
@@ -295,7 +300,8 @@ public final class EnrollmentFacade {
             throws IOException, ChangeRefusedException {
         Administrator by = authorize(actor, NamespaceName.GATEWAY, () -> delegation(namespace, List.of()));
         if (!access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
-            // Deleting a damaged record discards it before any condition is checked, and reading it throws.
+            // The deleter discards a damaged record without checking any write condition, which a team must not be able
+            // to do. Reading the record here throws if it is damaged.
             ManagedNamespace seen = requireManaged(namespace);
             by = by.requiring(namespaces().records().condition(seen.ref()));
         }
@@ -370,7 +376,10 @@ public final class EnrollmentFacade {
         return advanced;
     }
 
-    /** Returns a test for the identities that can renew, but have not installed the current addresses and CAs. */
+    /**
+     * Returns a test for outdated identities: those that are still enrolled, but whose holders have not yet installed
+     * the current gateway addresses and CAs.
+     */
     public Predicate<EnrolledIdentity> outdated(String namespace, Instant now) {
         Optional<String> current =
                 enrollment.rollout().flatMap(rollout -> namespace(namespace).map(rollout::version));
@@ -379,7 +388,9 @@ public final class EnrollmentFacade {
                 && !identity.version().equals(current.get());
     }
 
-    /** Explains what keeps a throwaway namespace. Returns empty for any other namespace. */
+    /**
+     * For a namespace that is deleted when idle, explains why it still exists. Returns empty for any other namespace.
+     */
     public Optional<String> idleStatus(String namespace, ClusterHealth cluster, Instant now) {
         return namespace(namespace).flatMap(managed -> IdleRule.explain(cluster, managed, enrollment.state(), now));
     }
@@ -478,8 +489,9 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Peers would otherwise keep discovering the node until its lease expires. Only the owner's writer can decide
-     * whether the node is listed, because a registration may still be in progress.
+     * Removes a node that has lost its credentials from the registry, so that its peers stop discovering it before its
+     * lease expires. The removal is submitted even if the node is not listed yet, because a registration may be in
+     * progress.
      */
     private void removeIfListed(Actor actor, String namespace, int node) {
         try {

@@ -27,7 +27,10 @@ public final class IncidentFacade {
         this.access = access;
     }
 
-    /** Returns the newest periods of all of the user's namespaces that lasted beyond the given time. */
+    /**
+     * Returns the newest incidents of the user's namespaces, and the gaps in their recording, that had not ended by the
+     * given time.
+     */
     public IncidentReport ofAll(Instant from, int limit) {
         Stream<IncidentLog> logs = backend.registry().all().stream()
                 .map(NamespaceRegistry::name)

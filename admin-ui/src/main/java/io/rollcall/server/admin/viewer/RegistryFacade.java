@@ -60,7 +60,7 @@ public final class RegistryFacade {
                 .setRemoveStoppedNode(NodeRemoval.newBuilder().setNodeId(node)));
     }
 
-    /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */
+    /** Removes a node whose identity has just been revoked or deleted. Also succeeds if the node is not listed. */
     public void removeRevokedNode(Actor actor, String namespace, int node) throws ChangeRefusedException {
         actions.submit(permittedAction(actor, namespace)
                 .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node)));

@@ -93,7 +93,9 @@ public final class ReportsFacade {
                 page.events().stream().map(GatewayEvent::redacted).toList(), page.hasOlder(), page.since());
     }
 
-    /** Like {@link #events}, but folds repeats. The query's limit is the maximum number of rows. */
+    /**
+     * Like {@link #events}, but groups repeated events into one row. The query's limit is the maximum number of rows.
+     */
     public FoldedEvents foldedEvents(EventQuery query) {
         return FoldedEvents.of(query, this::events);
     }
@@ -152,7 +154,8 @@ public final class ReportsFacade {
     }
 
     private GatewayMemberView view(ClusterStatus status, Member member, GatewayState state) {
-        // A gateway's membership record disappears slightly before its slot claims.
+        // When a gateway stops, its membership record disappears slightly before its claims on slots. List no
+        // namespaces for it during that time.
         boolean isRunning = state == GatewayState.RUNNING;
         return new GatewayMemberView(
                 member.id(),

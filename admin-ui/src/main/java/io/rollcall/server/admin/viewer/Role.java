@@ -8,7 +8,7 @@ import java.util.Optional;
 public enum Role {
     /** Can view everything in the namespaces in which the role is granted, but cannot change anything. */
     VIEWER,
-    /** Has the permissions of a viewer, and can also evict nodes, clear the leader and reset the cluster. */
+    /** Has the permissions of a viewer, and can also evict nodes, clear the leader, and mute or reset the cluster. */
     OPERATOR,
     /**
      * Has the permissions of an operator, and can also issue and revoke the namespace's credentials. An administrator

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * not to exist.
  *
  * <p>A role in a team grants nothing in a namespace until {@link AdminFacade} {@linkplain #resolve resolves} it, which
- * happens for each request. Never store resolved roles, because they would pass to the next user of a namespace's name.
+ * happens for each request. Never store resolved roles. They identify namespaces by name, so they would also apply to
+ * another tenant who later reuses one of those names.
  *
  * @param everywhere the role in all current and future namespaces and for the gateway itself, or null if there is none
  * @param teams the roles in teams, keyed by the team's ID, so that a new team of the same name inherits none
@@ -102,7 +103,7 @@ public record RoleBindings(
                 everywhere, Maps.filterKeys(teams, id -> existing.findById(id).isPresent()), namespaces);
     }
 
-    /** Returns a copy that also has each team's role in the namespaces whose records now name that team. */
+    /** Returns a copy in which each role in a team also applies to each namespace that the team currently owns. */
     RoleBindings resolve(Teams existing) {
         SortedMap<String, Role> all = new TreeMap<>(namespaces);
         teams.forEach((id, team) ->

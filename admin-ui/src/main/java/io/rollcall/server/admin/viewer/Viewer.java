@@ -43,7 +43,7 @@ public record Viewer(
     /**
      * Returns the authenticated user or API client that sent this request.
      *
-     * @throws IllegalStateException if the request has no viewer, as on paths that do not require sign-in
+     * @throws NullPointerException if the request has no viewer, as on paths that do not require sign-in
      */
     public static Viewer of(Context ctx) {
         return Objects.requireNonNull(

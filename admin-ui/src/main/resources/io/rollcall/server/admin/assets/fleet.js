@@ -146,7 +146,7 @@ function draw(redrawAll) {
   readyColor = getComputedStyle(symbol('ready')).color;
   const isResized = size !== sizeFor(fleet.cells);
   if (redrawAll || isResized) {
-    // A namespace's own map is in a narrow column, above the charts.
+    // On a namespace's page, the map is in a narrow column, so use the cell size of a map with six times the nodes.
     size = sizeFor(fleet.cells * (document.querySelector('.fleet.single') ? 6 : 1));
     sprites = new Map();
   }

@@ -91,14 +91,16 @@ async function apply(response) {
   }
   // The gateway returns 404 if the item on this page is gone, and requests a reload if its own data is out of date.
   const hasErrorPage = headers.has('HX-Refresh') || (isFromGateway && status === 404);
-  // A sign-in proxy whose session has ended returns a redirect or its own page, and only a navigation can sign in
-  // again. If the proxy has never let a refresh pass, a reload would repeat forever.
+  // When the session at a sign-in proxy ends, the proxy returns a redirect or its own page, and the user can sign in
+  // again only after a reload. Reload only if a refresh has worked before. With a proxy that blocks all refreshes, the
+  // page would otherwise reload forever.
   const needsProxySignIn =
     hasRefreshed && (response.type === 'opaqueredirect' || (!isFromGateway && [200, 401, 403].includes(status)));
   if (headers.has('HX-Redirect')) {
     location.href = headers.get('HX-Redirect');
   } else if ((hasErrorPage || needsProxySignIn) && !content.querySelector('.join-command')) {
-    // A reload would lose a new join token, which is shown only once. Another gateway may not know that token yet.
+    // A page that shows a new join token is not reloaded, because the token is shown only once. Such a page can get a
+    // 404 merely because the refresh reached another gateway, which does not know the token yet.
     location.reload();
   }
   return false;
@@ -138,8 +140,8 @@ function connect() {
     source.addEventListener(name, () => {
       streaming = true;
       expectEventWithin(SILENCE_TIMEOUT_MS);
-      // The stream signals only later changes, so "hello" needs a refresh too. Comparing revisions would miss an
-      // earlier enrollment, refusal or alarm.
+      // Also refresh on "hello", the first event, because something may have changed before the stream opened.
+      // Comparing revisions would not be enough, because enrollments, refusals and alarms do not change the revision.
       if (name !== 'ping') refresh();
     });
   }
@@ -170,14 +172,16 @@ pause.addEventListener('click', () => {
   showState();
   if (!paused) refresh();
 });
-// Over HTTP/1.1, a browser opens only six connections to a host, and each stream occupies one of them.
+// A hidden tab closes its stream, and reconnects when it is shown. Over HTTP/1.1, a browser opens only six connections
+// to a host, and each stream occupies one of them.
 document.addEventListener('visibilitychange', connect);
 addEventListener('pagehide', disconnect);
 addEventListener('pageshow', (event) => {
   if (event.persisted) connect();
 });
 
-// The response to a form names the URL from which it refreshes. A reload then does not submit the form again.
+// If this page is the response to a form, switch to the URL that the page names. Refreshes use that URL, and a reload
+// does not submit the form again.
 const liveUrl = content.querySelector('[data-location]')?.dataset.location;
 if (liveUrl) history.replaceState(history.state, '', liveUrl);
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * see (I1). An index finds the newest records by namespace, category and time. The other filters are applied to a limited
  * number of records in each category, so a flood of refusals cannot hide changes.
  *
- * @param deletedUntil returns the time until which a name belonged to a deleted namespace
+ * @param deletedUntil returns when an earlier namespace of the same name was deleted, so that its events can be hidden
  */
 public record AuditEvents(
         Audit audit,
@@ -57,7 +57,9 @@ public record AuditEvents(
             return logged;
         }
         if (logged.hasOlder() && !logged.events().isEmpty()) {
-            // The next page starts after the last event of this page, so this page must not skip logged events.
+            // The audit log has more events than fit on this page. Drop the replicated events that are older than the
+            // last logged one. The next page starts after this page's last event, and would skip logged events in
+            // between.
             EventId last = logged.events().get(logged.events().size() - 1).id();
             merged.removeIf(event -> event.id().compareTo(last) < 0);
         }
@@ -75,7 +77,8 @@ public record AuditEvents(
         try {
             return search(query);
         } catch (IOException e) {
-            // Most pages list some events, and the pages must still show the alarms while the disk is failing.
+            // Return an empty list instead of failing. Most pages include some events, and they must still open and
+            // show the alarms while the disk is failing.
             log.warn("the console cannot list events: {}", e.getMessage());
             return new EventPage(List.of(), false, Optional.empty());
         }

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * field of its record.
  */
 final class ChangeDescriber {
-    /** Stands for the method RegisterNode if the session already existed, as when a node changes its metadata. */
+    /**
+     * A method name that is used in place of RegisterNode when the session already existed, for example because the
+     * node only changed its metadata.
+     */
     static final String UPDATE = "repeated RegisterNode";
 
     /**

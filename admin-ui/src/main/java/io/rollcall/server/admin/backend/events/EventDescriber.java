@@ -49,7 +49,9 @@ final class EventDescriber {
         namespace = record.scope().equals(AuditEvent.GATEWAY_SCOPE) ? "" : record.scope();
     }
 
-    /** A damaged record has no fields, and is described as damage to the log. */
+    /**
+     * Returns the fields of a record. For a damaged record the map is empty, which is displayed as damage to the log.
+     */
     static Map<String, Object> parse(ListedRecord record) {
         try {
             return record.isIntact() ? JSON.readValue(record.text(), FIELDS) : Map.of();
@@ -66,7 +68,8 @@ final class EventDescriber {
         String cause = describer.textOr("cause", "reason");
         Optional<ChangeDescriber> changes = describer.changes();
         Instant at = time.isEmpty() ? Instant.ofEpochMilli(record.number() / 1_000) : Instant.parse(time);
-        // A request for credentials has its own name, and may come from another machine than the enrolled one.
+        // Add machine names to the node IDs, except in the record of a request for credentials. That record already has
+        // the requester's name, and the requester may not be the machine that is enrolled with this ID.
         UnaryOperator<String> named =
                 text -> describer.fields.containsKey("key") ? text : names.addTo(text, describer.namespace, at);
         return new GatewayEvent(
@@ -219,7 +222,9 @@ final class EventDescriber {
         return text("name").isEmpty() ? identity : identity + " (" + text("name") + ")";
     }
 
-    /** Returns the nodes that a record without changes names, or else its caller if that is a node. */
+    /**
+     * Returns the nodes that a record without registry changes concerns: those that it names, or else the calling node.
+     */
     private List<Integer> nodes() {
         if (namespace.isEmpty()) {
             return List.of();
@@ -235,7 +240,7 @@ final class EventDescriber {
         return id == null ? List.of() : List.of(id);
     }
 
-    /** Returns false only if the event of a record cannot concern the node. Does not parse the record. */
+    /** Tests the unparsed text of a record. False means that the record does not concern the node; true that it may. */
     static boolean mayConcern(String record, int node) {
         return record.contains("/" + node + "\"")
                 || record.contains("\"nodes\":[")

@@ -14,8 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The latest changes of a namespace in this gateway's audit log. Changes are compared by all their fields, because a
- * revision that was logged just before a crash may have been committed with other content by the next owner.
+ * The latest changes of a namespace that are in this gateway's audit log, which must not be listed a second time.
+ *
+ * <p>Changes are compared by all their fields, not only by revision. A gateway may log a revision and crash before
+ * committing it, and the next owner then commits a different change under the same revision.
  */
 final class LoggedChanges {
     private final Set<String> changes = new HashSet<>();

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIdentity>> identities) {
     /**
      * Matches "node 3", "nodes 1, 2 and 3" and "node/3 of", but neither a range nor the argument of a command. It also
-     * matches a whole quotation, which is a node's own text and must stay as it is (H2).
+     * matches any text in double quotes, so that {@code addTo} can skip it. Such text was written by a node, and must
+     * be shown unchanged (H2).
      */
     private static final Pattern NODES =
             Pattern.compile("\"[^\"]*+\"|\\b[Nn]ode( \\d++(?!-)|s (\\d++, ){0,9}\\d++ and \\d++|/\\d++(?= of ))");
@@ -30,7 +31,10 @@ public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIde
         return issue.withText(text -> addTo(text, namespace, Instant.MAX));
     }
 
-    /** Omits the machines that enrolled after {@code time}, because their ids then belonged to other machines. */
+    /**
+     * Adds machine names to a text about an event at {@code time}. A machine that enrolled later is not named, because
+     * its ID belonged to another machine when the event happened.
+     */
     String addTo(String text, String namespace, Instant time) {
         return NODES.matcher(text)
                 .replaceAll(match -> match.group().startsWith("\"")

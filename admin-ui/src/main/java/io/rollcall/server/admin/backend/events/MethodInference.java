@@ -13,16 +13,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Infers the method that made a replicated change, as far as {@link ChangeDescriber} depends on it. The replicated
- * history does not name the method, so some changes are recognized only by comparison with earlier ones. Not
- * thread-safe.
+ * Infers which gRPC method made a change that another gateway committed, because {@link ChangeDescriber} needs the
+ * method to choose its wording. The replicated history does not record methods, so this class compares each change with
+ * the state before it. Not thread-safe.
  */
 final class MethodInference {
     private @Nullable LeaderRegister leader;
     private NodeMap beforeCommit = NodeMap.empty();
     private final Map<NodeId, Node> changedInCommit = new HashMap<>();
 
-    /** Continues from the state after a commit, or after a history that may be incomplete. */
+    /**
+     * Sets the state with which the next change is compared. Call this after each commit, and after loading a history.
+     */
     void continueFrom(NamespaceState state) {
         leader = state.leader();
         beforeCommit = state.nodes();

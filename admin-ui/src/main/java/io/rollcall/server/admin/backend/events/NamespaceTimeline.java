@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 final class NamespaceTimeline {
     private static final int MAX_TAKEOVERS = 100;
 
-    // The number in an event's ID is its time in microseconds. The audit log counts up from the start of a millisecond,
-    // so these events start later within the millisecond.
+    // The number in an event's ID is its time in microseconds. The audit log numbers its records upward from the start
+    // of each millisecond. Replicated events start at these offsets, so that their IDs do not collide with those.
     private static final int TAKEOVER_MICROS = 400;
     private static final int CHANGE_MICROS = 500;
 
@@ -63,7 +63,8 @@ final class NamespaceTimeline {
         if (entries.isEmpty()) {
             return;
         }
-        // An update of a node's details repeats the time of an earlier change, so only a new time is used.
+        // Entries have no time of their own, so use the time of the status or leader change that they contain. An
+        // update of a node's details still carries the time of an earlier change, so ignore times that are not new.
         Instant before = latestTime;
         Instant time = times(entries).filter(before::isBefore).findFirst().orElse(estimate);
         for (LogEntry entry : entries) {

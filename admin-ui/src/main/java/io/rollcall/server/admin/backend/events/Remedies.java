@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  * command, in which {@link #forCaller} replaces the words NAMESPACE and NODE.
  */
 public final class Remedies {
-    /** Only the node knows its credentials directory. */
+    /**
+     * The advice to run {@code rollcall doctor}. DIR stays a placeholder, because the gateway does not know the path.
+     */
     public static final String DOCTOR = "run 'rollcall doctor --credentials DIR' on the node";
 
     private static final String NEW_TOKEN = "'rollcall join-token create NAMESPACE'";
@@ -69,7 +71,8 @@ public final class Remedies {
     /** Returns the remedy for a node whose credentials the gateway issues. */
     public static String ofEnrolledNode(Enum<?> reason) {
         if (isExpiry(reason)) {
-            // A node whose clock is days off rejects the gateway's certificate, so the gateway never sees its request.
+            // The clock comes first. A node whose clock is off by days rejects the gateway's certificate, so its
+            // renewal never reaches the gateway, which cannot report the skew.
             return "check the node's clock, and " + DOCTOR + " to find out why it has not renewed; unless"
                     + " it uses one of Rollcall's clients, run 'rollcall enroll --keep --credentials DIR' to renew its credentials";
         }

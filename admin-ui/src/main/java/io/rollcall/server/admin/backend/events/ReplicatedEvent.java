@@ -36,7 +36,10 @@ sealed interface ReplicatedEvent {
                     describer.nodes());
         }
 
-        /** Quotes the node's explanation for the same requests as the owner's audit log. */
+        /**
+         * Describes the change. The node's explanation is quoted for the same methods for which the owner's audit log
+         * has it, so that all gateways show the same sentence.
+         */
         private ChangeDescriber describer() {
             ChangeDescriber describer = new ChangeDescriber(method, List.of(ChangeFields.of(entry)));
             if (!(entry.change() instanceof Change.NodeChanged changed)
@@ -54,7 +57,7 @@ sealed interface ReplicatedEvent {
         }
     }
 
-    /** The gateways are given as phrases, such as "this gateway". */
+    /** A change of a namespace's owner. {@code from} and {@code to} are phrases for display, such as "this gateway". */
     record Takeover(EventId id, String from, String to) implements ReplicatedEvent {
         @Override
         public GatewayEvent describe(MachineNames names) {

@@ -47,7 +47,10 @@ public final class ReplicatedEvents implements RegistryListener {
     private final Clock clock;
     private final boolean isInCluster;
     private final Map<String, NamespaceTimeline> timelines = new ConcurrentHashMap<>();
-    /** The branch on which this gateway last owned each namespace. Its changes are in the audit log. */
+    /**
+     * For each namespace, the branch on which this gateway last committed changes as the owner. The changes on that
+     * branch are already in this gateway's audit log.
+     */
     private final Map<NamespaceName, Long> ownBranches = new ConcurrentHashMap<>();
     /** The last known owner of each namespace. */
     private final Map<String, Owner> owners = new ConcurrentHashMap<>();

@@ -18,14 +18,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The part of the audit log that one query may read. The users of a namespace must not see the events of a deleted
- * namespace of the same name, and those events must not affect the cost or the paging of their queries either (I1).
+ * The part of the audit log that one query may read. A scope is a namespace's name, or the gateway itself.
+ *
+ * <p>A namespace can be deleted, and its name reused by another tenant. The new tenant must not see the earlier events,
+ * nor be able to infer them from the duration or the paging of a query (I1).
  *
  * @param byStart the scopes, grouped by the record number after which they are visible
  */
 record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
 
-    /** @param deletedUntil returns the time until which a name belonged to a deleted namespace */
+    /**
+     * Returns the scopes that the query's user may read.
+     *
+     * @param deletedUntil returns when an earlier namespace of the same name was deleted
+     */
     static Scopes of(EventQuery query, AuditReader reader, Function<NamespaceName, Optional<Instant>> deletedUntil)
             throws IOException {
         if (query.visible().isEmpty()) {
@@ -48,7 +54,7 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
                                 .orElse(0L))));
     }
 
-    /** A record's number is its time in microseconds, counted up from the start of its millisecond. */
+    /** Returns the highest record number in this millisecond. Record numbers are times in microseconds. */
     private static long lastNumberAt(Instant time) {
         return time.toEpochMilli() * 1_000 + 999;
     }

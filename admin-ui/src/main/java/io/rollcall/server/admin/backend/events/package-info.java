@@ -1,4 +1,4 @@
-/** Connects the console to the audit log: records console actions, and describes records for the Events page. */
+/** Finds events in the audit log and in the replicated history, and describes them for the console and the API. */
 @NullMarked
 package io.rollcall.server.admin.backend.events;
 

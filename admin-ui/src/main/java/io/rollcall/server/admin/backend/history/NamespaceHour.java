@@ -59,7 +59,7 @@ final class NamespaceHour {
         addLeaders(entries);
     }
 
-    /** The retirement of a missing member changes the record of a session that had already ended. */
+    /** Returns whether the change removes a member whose session had already ended. Its departure was counted then. */
     private boolean isRetirement(Change change) {
         return change instanceof Change.NodeRemoved removal
                 && state.endedSessions().of(removal.node()).stream().anyMatch(end -> end.incarnation()
