@@ -94,7 +94,7 @@ conda_install() {
 }
 
 install_torch() {
-  # conda-forge has no grpcio that fits torch 2.14.
+  # Use torch 2.13, because conda-forge has no grpcio that can be installed together with torch 2.14.
   conda_install torch python=3.11 pytorch-cpu=2.13.0 numpy=2.4.6 cryptography=50.0.2 grpcio=1.83.1 protobuf=7.35.1
 }
 

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # Defines which phases make up the default run of scripts/test, and each of its parts.
 
-# Two tables assign the system tests to the parts of --all, each of which must take at most 30 minutes on two cores. A
-# class belongs to the first row that matches it, and the last row matches every class, so that a new test cannot be
-# left out. This table is for the tests that can share the machine and need no browser. Keep the classes that form
-# MongoDB clusters in separate parts, because the checks of joining members time out when they compete for the cores.
+# Two tables assign the system tests to the parts of --all. Each part must take at most 30 minutes on two cores. A class
+# belongs to the first row that matches it. The last row matches every class, so a new test cannot be left out.
+#
+# The first table is for the tests that can share the machine and need no browser. Keep the classes that form MongoDB
+# clusters in separate parts, because the checks of joining members time out when they compete for the cores.
 SYSTEM_PARTS='
 mongodb       MongoRecipeIT
 recipes       *RecipeIT
@@ -55,7 +56,8 @@ run_default_tests() {
     "phase python scripts/test-python default"
 }
 
-# run_parts PART...: runs the parts one after another, except that lint fills the waits of e2e.
+# run_parts PART...: runs the parts one after another. If the parts are just lint and e2e, they run at the same time,
+# because the e2e tests mostly wait.
 run_parts() {
   local part
   if [[ $* == "lint e2e" || $* == "e2e lint" ]]; then

@@ -30,8 +30,8 @@ phase() {
   return "$status"
 }
 
-# side_by_side COMMAND...: runs the commands at the same time, and fails if any of them fails. They form a pipeline
-# through which nothing flows, because background jobs would ignore Ctrl-C.
+# side_by_side COMMAND...: runs the commands at the same time, and fails if any of them fails. Background jobs would
+# ignore Ctrl-C, so the commands run as a pipeline instead, although no data passes between them.
 side_by_side() {
   (($#)) || return 0
   { { trap 'exit 130' INT && eval "$1"; } </dev/null >&3 3>&- | side_by_side "${@:2}"; } 3>&1
@@ -77,7 +77,8 @@ maven_goals() {
 # CLASSES and JUnit's tag expression TAGS, which may be empty.
 java_tests() {
   local pattern patterns
-  # Without --fail-never, a failed test would skip the dependent modules. With it, only the log shows the result.
+  # Without --fail-never, a failed test would skip the modules that depend on its own. With that option, Maven's exit
+  # status no longer shows failures, so the result is read from the log below.
   maven_goals --fail-never ${coverage:+-Pcoverage jacoco:prepare-agent@agent} surefire:test "-Dtest=$1" \
     "-Dgroups=$TIER_TAGS${2:+ & ($2)}" -DexcludedGroups= -Dsurefire.failIfNoSpecifiedTests=false \
     "-Dtest.reports=$reports" "-DtempDir=surefire-${reports##*/}" "${@:3}" || return
@@ -85,7 +86,8 @@ java_tests() {
   grep -rH --include 'TEST-*.xml' '<skipped' "$reports" |
     sed -E 's/^.*\.([^.]+)\.xml: *<skipped(.*(Exception|Assumption failed): | message=")?([^"]*).*/Skipped \1: \4/'
   grep -q 'BUILD SUCCESS' "$reports/output.log" || return
-  # Surefire cannot notice a mistyped name, because most modules have no matching test anyway.
+  # Fail if a pattern has matched no test, as after a typing mistake. Surefire's own check for that is turned off,
+  # because it would fail in every module that has no matching test.
   IFS=, read -ra patterns <<<"${1%%,!*}"
   for pattern in "${patterns[@]}"; do
     pattern=${pattern%%#*}

@@ -167,8 +167,8 @@
           </exclusions>
         </dependency>
         <dependency>
-          <!-- The shaded rollcall-xds contains the classes that it uses. This scope takes the library off the class
-               path, but keeps it in the SBOM and the attributions. -->
+          <!-- The shaded rollcall-xds jar already contains the Envoy classes that it uses. The scope "provided" takes
+               this library off the class path, but keeps it in the SBOM and the attributions. -->
           <groupId>io.envoyproxy.controlplane</groupId>
           <artifactId>api</artifactId>
           <scope>provided</scope>

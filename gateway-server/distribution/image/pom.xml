@@ -26,7 +26,8 @@
         </dependencies>
         <configuration>
           <to>
-            <!-- containerd imports the archive under this name, and the kubelet finds only names with a host. -->
+            <!-- containerd imports the archive under this name. The kubelet finds an image only if its name includes a
+                 host. -->
             <image>localhost/rollcall:${project.version}</image>
           </to>
           <container>
@@ -78,7 +79,8 @@
                 <mode>777</mode>
               </permission>
               <permission>
-                <!-- A new volume inherits this mode. Container engines run a uid that has no account with gid 0. -->
+                <!-- A new volume inherits this mode. The group needs access, because a container engine runs a user ID
+                     that has no account with group ID 0. -->
                 <file>{/etc/rollcall,/var/lib/rollcall}</file>
                 <mode>770</mode>
               </permission>

@@ -69,9 +69,9 @@ groups:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           runbook: docs/reference/metrics.md#rollcallfiledescriptorslow
 
-      # A backup at any gateway covers the gateway cluster. The rule uses the newest time stamp that any gateway has
-      # reported in the last seven days. The alert therefore neither fires while the gateway with the newest backup
-      # restarts, nor ends when that gateway loses its time stamp.
+      # A backup at any gateway covers the whole gateway cluster, so the rule uses the newest backup time that any
+      # gateway has reported. It looks back seven days, so that a gateway that is restarting or has lost its record of
+      # the backup neither triggers nor ends the alert.
       - alert: RollcallBackupOld
         expr: time() - max by (job) (max_over_time(rollcall_backup_timestamp_seconds{job="rollcall"}[7d])) > 36 * 3600
         for: 1h
@@ -81,8 +81,8 @@ groups:
           summary: The newest backup of the gateway is {{ $value | humanizeDuration }} old.
           runbook: docs/reference/metrics.md#rollcallbackupold
 
-      # A gateway that starts on the wrong volume or etcd prefix takes itself for a new one, and raises no alarm. Only
-      # Prometheus knows that nodes were using another registry.
+      # A gateway that starts on the wrong volume or etcd prefix finds an empty store, behaves like a new installation,
+      # and raises no alarm. Only Prometheus's history shows that nodes were using a registry with another ID.
       - alert: RollcallRegistryLost
         expr: |
           count by (job) (count by (job, registry) (max_over_time(rollcall_info{job="rollcall"}[1d]))) > 1
@@ -148,12 +148,13 @@ groups:
           summary: Every CA in {{ $labels.setting }} ({{ $labels.namespace }}) has expired.
           runbook: docs/reference/metrics.md#rollcallallcasexpired
 
-  # The three health alerts skip muted and throwaway namespaces. Each term ignores a window that overlaps a mute, because
-  # that window still has the faults of the planned work. Each gateway's health is compared with that gateway's own view
-  # of the mute, so a stale gateway cannot suppress an alert.
+  # The three health alerts skip muted and throwaway namespaces. A time window that overlaps a mute is ignored too,
+  # because it still contains the faults of the planned work. Health and mute are always taken from the same gateway, so
+  # a gateway that has missed the end of a mute cannot suppress the alert.
   - name: rollcall-tenants
     rules:
-      # A cluster in a restart loop serves for moments, which must not restart the wait.
+      # A cluster in a restart loop is up for a few seconds at a time. The max_over_time term bridges those moments,
+      # which would otherwise reset the three minutes of "for".
       - alert: RollcallClusterDown
         expr: |
           max by (job, namespace) (
@@ -170,8 +171,9 @@ groups:
           summary: The cluster {{ $labels.namespace }} is down. Run "rollcall status {{ $labels.namespace }}".
           runbook: docs/reference/metrics.md#rollcallclusterdown
 
-      # The rule measures each fault by itself, so a rolling restart can take any time while no member takes eight minutes.
-      # The gateway reports a restart loop as one continuous fault.
+      # The metric is the age of the oldest fault that is still present, not of the degradation as a whole. A rolling
+      # restart of any length therefore raises no alert, as long as each member returns within eight minutes. The
+      # gateway reports a restart loop as one continuous fault.
       - alert: RollcallClusterDegraded
         expr: |
           max by (job, namespace) (
@@ -199,8 +201,9 @@ groups:
           summary: Nodes of {{ $labels.namespace }} have been joining for an hour.
           runbook: docs/reference/metrics.md#rollcallclusterstillforming
 
-      # Handshake failures that a port scanner causes, such as certificate_missing, are not counted. Neither are
-      # TOKEN_EXPIRED and CERTIFICATE_REQUIRED, with which the gateway closes streams even after a timely renewal.
+      # The rule ignores the handshake failures that a port scanner causes, such as certificate_missing. It also ignores
+      # TOKEN_EXPIRED and CERTIFICATE_REQUIRED. The gateway closes a stream with those reasons when the credentials that
+      # opened it expire, even if the node has renewed them in time.
       - alert: RollcallCredentialsRefused
         expr: |
           sum by (job, reason) (
@@ -236,7 +239,8 @@ groups:
 
   - name: rollcall-gateway-cluster
     rules:
-      # A gateway that cannot be scraped may still own slots, so the sum is meaningful only while all targets are up.
+      # If a gateway cannot be scraped, its slots are missing from the sum although it may still own them. The rule
+      # therefore applies only while all gateways are up.
       - alert: RollcallSlotsWithoutOwner
         expr: 64 - sum by (job) (rollcall_cluster_slots_owned{job="rollcall"}) > 0 unless on (job) up{job="rollcall"} == 0
         for: 2m

@@ -47,7 +47,8 @@ prepare_java() {
   esac
 }
 
-# Prepares "rollcall run". The usual Java variables belong to its server, and may name an agent, a port or an old Java.
+# Selects the Java for "rollcall run". The usual Java variables are meant for the supervised server. They may name an
+# agent, a port or an old Java, so the supervisor does not use their options, and skips a Java that is too old.
 prepare_supervisor() {
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   JAVA_OPTS="-XX:+PerfDisableSharedMem ${ROLLCALL_JAVA_OPTS:-}"
@@ -64,14 +65,15 @@ prepare_supervisor() {
   fi
 }
 
-# Prints the words that the supervisor puts before each command, one per line. Java cannot reset a child's signals, and
-# Java 17 leaves SIGQUIT blocked. BSD's and BusyBox's env lack the option.
+# Prints a command prefix, one word per line, with which the supervisor starts its children with default signal
+# handling. Java cannot reset a child's signals itself, and Java 17 leaves SIGQUIT blocked. Prints nothing if env lacks
+# the option, as on BSD and BusyBox.
 signal_wrapper() {
   env --default-signal nice -n 0 true || return 0
   printf '%s\n' env --default-signal
-  # Under nohup, the server must also survive a logout.
+  # If SIGHUP is ignored, as under nohup, keep it ignored, so that the server also survives a logout.
   if sh -c 'kill -HUP $$'; then echo --ignore-signal=HUP; fi
-  # Without a program in between, env would take a path that contains "=" for a variable.
+  # If the server's path contains "=", env would take it for a variable assignment. "nice -n 0" ends env's arguments.
   printf '%s\n' nice -n 0
 }
 
@@ -85,9 +87,9 @@ class_archive() {
 
 # launch JVM_OPTIONS_FILE JAR ARGUMENT...: replaces this process with the JVM, so that signals reach the program.
 launch() {
-  # A JVM that cannot read its working directory, as after "sudo -u" in root's home, stays in /tmp/hsperfdata_USER after
-  # it has created its performance counters there. A backup with a relative path would be written to that directory, and
-  # the next JVM would delete it as a stale file.
+  # To create its performance counters, a JVM changes into /tmp/hsperfdata_USER. It stays there if it cannot read its
+  # working directory, as after "sudo -u" in root's home. A backup with a relative path would then be written there, and
+  # the next JVM would delete it as a stale file. So turn off the counters' file in that case.
   counters=
   [ -r . ] || counters=-XX:+PerfDisableSharedMem
 
@@ -120,9 +122,11 @@ protect_directory() {
   [ -n "$(find "${1:-/}" -prune -type d \( -user 0 -o -user "$2" \) \( -perm -1000 -o ! -perm -020 ! -perm -002 \))" ]
 }
 
-# use_class_cache KIND CLASS: sets $archive to the user's class-data archive for one KIND of short commands, which halves
-# their time. If there is none, this run lists its classes, and a background process archives them after it has exited.
-# A run counts only if it has loaded CLASS, which shows that it has reached a gateway.
+# use_class_cache KIND CLASS: sets $archive to the user's class-data archive for one KIND of short commands, which
+# halves their run time. If there is no archive yet, this run lists the classes that it loads, and a background process
+# archives them after it has exited. The list is used only if it contains CLASS, which shows that the command reached a
+# gateway and loaded everything that it normally needs.
+#
 # shellcheck disable=SC3067 # Every sh that runs Java supports -O.
 use_class_cache() {
   prepare_java
@@ -130,26 +134,29 @@ use_class_cache() {
   for program in cksum find grep id ls mkdir mv rm sleep wc; do
     command -v "$program" >/dev/null || return 0
   done
-  # An archive is code, so root must not use another user's, as after "sudo -E".
+  # The JVM executes what is in an archive, so use only the current user's own cache. After "sudo -E", root still has
+  # another user's HOME.
   [ -O "${XDG_CACHE_HOME:-${HOME:-}}" ] || return 0
   cache=${XDG_CACHE_HOME:-$HOME/.cache}/rollcall
   case $cache in *[:%]* | [!/]*) return 0 ;; esac # The JVM would interpret these characters.
   protect_directory "$cache" "$(id -u)" 2>/dev/null && [ -O "$cache" ] || return 0
-  # The modes of the files depend on the umask, so no other user may enter the directory.
+  # Use the cache only if no other user can enter it, because the umask may have left its files writable for others.
   [ -n "$(find "$cache" -prune ! -perm -010 ! -perm -001)" ] || return 0
-  # The JVM ignores the archive after a jar's timestamp has changed.
+  # The JVM ignores an archive once a jar's timestamp has changed, so include the timestamps in the entry's name.
   entry=$(class_archive "$(LC_ALL=C TZ=UTC ls -ln "$home/lib")")
   entry=${entry##*-}
   entry=$cache/$1-${entry%.jsa}
 
-  # A truncated archive crashes the JVM, so the file's name is its size. The JVM detects other damage.
+  # A truncated archive crashes the JVM, so each archive is named after its size, which is checked here. The JVM detects
+  # other damage itself.
   for file in "$entry"/[0-9]*; do
     if [ -O "$file" ] && [ -r "$file" ] && [ "$(($(wc -c <"$file")))" = "${file##*/}" ]; then
       archive=$file cache_option=-XX:+VerifySharedSpaces
       return
     fi
   done
-  # The directory is also the lock. After a failure it remains, and prevents another attempt for an hour.
+  # Creating the entry's directory serves as a lock, so that only one run fills the cache. If that run fails, the
+  # directory remains, and prevents another attempt until it is deleted here an hour later.
   find "$cache" -maxdepth 1 -name "$1-*" -mmin +60 -exec rm -rf {} + 2>/dev/null || true
   mkdir "$entry" 2>/dev/null || return 0
   cache_option=-XX:DumpLoadedClassList=$entry/list

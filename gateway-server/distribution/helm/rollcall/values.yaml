@@ -17,8 +17,9 @@ image:
 imagePullSecrets: []
 
 enrollment:
-  # The Secret with the files master.key, ca.pem and ca-key.pem from "rollcall-gateway init". The gateways then issue
-  # the credentials of nodes, and their own certificates. Copy admin-token-sha256 from init's gateway.yaml to "config".
+  # The name of a Secret with the files master.key, ca.pem and ca-key.pem from "rollcall-gateway init". With it, the
+  # gateways issue their own certificates and the credentials of nodes. To use the admin.json that "init" wrote, also
+  # copy admin-token-sha256 from its gateway.yaml to "config" below.
   secret: ""
   # Whether pods of this Kubernetes cluster may enroll. The gateways then get a service account token without any role,
   # with which they fetch the cluster's public keys. Has no effect without the Secret above.
@@ -40,9 +41,10 @@ config:
   # Required. The SPIFFE trust domain of all clients, such as prod.example.org. Give each installation its own.
   trust-domain: ""
   log-format: json
-  # With enrollment, public-addresses defaults to the DNS name of the nodes' Service.
-  # The tenants with their own CA. Relative paths name the keys of "files", as in {alpha: {trust-bundle: ca.pem, ...}}.
-  # With etcd, leave this value empty, and run "rollcall namespace apply" instead.
+  # If enrollment.secret is set, public-addresses defaults to the DNS name of the Service to which nodes connect.
+  #
+  # The namespaces that have their own CA, as in {alpha: {trust-bundle: ca.pem, ...}}. A relative path names a key of a
+  # ConfigMap or Secret in "files". With etcd, leave this value empty, and run "rollcall namespace apply" instead.
   namespaces: {}
 
 # The ConfigMaps and Secrets whose keys appear as files next to the configuration file, in the format of a projected
@@ -82,7 +84,8 @@ extraVolumes: []
 # Each gateway's volume, which holds its audit log (up to audit-max-size, 2 GiB by default) and the SQLite store.
 # Kubernetes does not allow an upgrade to change its size or storage class.
 persistence:
-  # The data directory's name on the volume. A new directory is empty, so changing it requires "maintenance".
+  # The data directory's name on the volume. Another name selects a new, empty directory, as for a restore. The chart
+  # allows that change only together with "maintenance: true".
   directory: data
   size: 5Gi
   # Defaults to the cluster's default storage class. Do not use a network file system such as NFS.
@@ -116,8 +119,8 @@ serviceAccount:
 serviceMonitor:
   enabled: false
   labels: {}
-  # By default, Prometheus trusts the gateways' own CA. With tlsSecret, it expects a certificate for the name of the
-  # nodes' Service, from that Secret's ca.crt.
+  # How Prometheus verifies the gateways. By default, it trusts the CA in enrollment.secret. If tlsSecret is set, it
+  # trusts that Secret's ca.crt, and expects a certificate for the DNS name of the Service to which nodes connect.
   tlsConfig: {}
 
 # A NetworkPolicy that admits only gateways to the peer port. It does not restrict outgoing connections.
@@ -126,7 +129,7 @@ networkPolicy:
   # The clients that may connect, in the format of a NetworkPolicy's "from". An empty list admits every client.
   # Also applies to the enrollment port.
   nodePortFrom: []
-  # Include Prometheus and any ingress controller.
+  # The clients that may connect to the console port. Include Prometheus and any ingress controller.
   consolePortFrom: []
 
 # On OpenShift, which assigns these IDs, set all three to null.

@@ -51,7 +51,7 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        # By default, the kubelet would make the private key writable for the group in each new pod.
+        # With the default policy, the kubelet would make the private key on the volume group-writable in each new pod.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       initContainers:
@@ -79,7 +79,8 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
-            # The credentials are on the pod's claim, so that its successor can start while the gateway is down.
+            # The credentials are on the persistent volume, so that a replacement pod can start while the gateway is
+            # down.
             - {name: data, subPath: credentials, mountPath: /credentials}
             - {name: pod-token, mountPath: /run/pod, readOnly: true}
             - {name: tmp, mountPath: /tmp}
@@ -92,7 +93,7 @@ spec:
             - {name: ROLLCALL_CREDENTIALS, value: /credentials}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-          # Readiness must not depend on the gateway, or its outage would stop this cluster's traffic.
+          # Readiness must not depend on the gateway, because a gateway outage would then stop this cluster's traffic.
           readinessProbe:
             httpGet: {port: 8080, path: /ready}
             periodSeconds: 2

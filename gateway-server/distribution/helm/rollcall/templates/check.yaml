@@ -6,7 +6,7 @@ A rollback renders no templates, but runs the hook of the revision to which it r
 current store from the release's ConfigMap. Only an upgrade into maintenance may select another store.
 */ -}}
 {{- $name := printf "%s-check" (include "rollcall.name" .) -}}
-{{- /* With the gateways' name as a label, the Services would send requests to this pod. */ -}}
+{{- /* This pod needs its own name label. With the gateways' label, the Services would send requests to it. */ -}}
 {{- $labels := merge (dict "app.kubernetes.io/name" "rollcall-check") (include "rollcall.labels" . | fromYaml) -}}
 {{- $events := ternary "pre-rollback" "pre-upgrade,pre-rollback" .Values.maintenance -}}
 apiVersion: v1
@@ -51,7 +51,8 @@ spec:
       {{- end }}
     spec:
       restartPolicy: Never
-      {{- /* Images and volumes may require the gateways' account, but one that this revision creates is missing. */}}
+      {{- /* Use the gateways' service account, which pulling the image or mounting a volume may require. If this
+      revision creates that account, it does not exist yet when the hook runs, so use the default account. */}}
       {{- $account := include "rollcall.serviceAccountName" . }}
       {{- if or (not .Values.serviceAccount.create) (lookup "v1" "ServiceAccount" .Release.Namespace $account) }}
       serviceAccountName: {{ $account | quote }}
@@ -73,7 +74,8 @@ spec:
         - name: check
           {{- include "rollcall.container" . | nindent 10 }}
           env:
-            # Argo CD runs this hook before the first installation too, when there is no ConfigMap and no store.
+            # The key is optional, because Argo CD also runs this hook before the first installation, when the ConfigMap
+            # does not exist yet.
             - name: CURRENT_STORE
               valueFrom:
                 configMapKeyRef: {name: {{ include "rollcall.name" . }}, key: store, optional: true}
@@ -101,7 +103,8 @@ spec:
             - --advertise-host=$(POD_IP)
             {{- end }}
           resources:
-            # The check compares the quotas with the heap, which follows the memory limit, but it needs little memory.
+            # The check compares the quotas with the heap size, which depends on the memory limit, so it has the
+            # gateways' limits. It uses little memory itself, so its requests are small.
             requests: {cpu: 10m, memory: 128Mi}
             limits:
               {{- toYaml (.Values.resources).limits | nindent 14 }}

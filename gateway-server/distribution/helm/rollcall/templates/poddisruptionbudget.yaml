@@ -6,7 +6,8 @@ metadata:
   labels:
     {{- include "rollcall.labels" . | nindent 4 }}
 spec:
-  # Neither a single gateway nor an unready gateway blocks a drain. Nodes keep their sessions across a restart.
+  # These values let a node drain evict even the only gateway, or an unready one. That is safe, because Rollcall's nodes
+  # keep their sessions while a gateway restarts.
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:

@@ -18,7 +18,8 @@ spec:
   {{- dict $key $value | toYaml | nindent 2 }}
   {{- end }}
   {{- end }}
-  # Keep routing to a single gateway while it is unready. With a full disk, it still serves reads and heartbeats.
+  # If there is only one gateway, keep routing to it while it is unready. With a full disk, for example, it still serves
+  # reads and heartbeats.
   publishNotReadyAddresses: {{ $isSingle }}
   selector:
     {{- include "rollcall.selectorLabels" . | nindent 4 }}
@@ -46,7 +47,7 @@ spec:
   ports:
     - {name: console, port: {{ int .Values.service.ports.console }}, targetPort: console, appProtocol: https}
 ---
-# Gives each pod a DNS name. Prometheus must also scrape a gateway that is not ready.
+# The headless Service gives each pod a DNS name. It includes unready pods, because Prometheus must scrape those too.
 apiVersion: v1
 kind: Service
 metadata:

@@ -13,7 +13,8 @@ spec:
   # Gateways start in any order, so an unready gateway must not keep the others from being created.
   podManagementPolicy: Parallel
   {{- if and $onEtcd (not .Values.maintenance) }}
-  # A gateway that its peers cannot reach becomes unready within this time, which pauses a rolling update.
+  # A new gateway that its peers cannot reach becomes unready within this time. Waiting for it stops a rolling update
+  # before the next gateway is replaced.
   minReadySeconds: 30
   {{- end }}
   selector:
@@ -65,7 +66,8 @@ spec:
             - serve
             - --config=/etc/rollcall/gateway.yaml
             {{- if $onEtcd }}
-            # DNS caches resolve a replaced pod's name to its old address for so long that the gateway would step down.
+            # Advertise the pod's IP address instead of its name. After a pod is replaced, DNS caches return the old
+            # address for so long that its peers could not reach it, and the gateway would give up its namespaces.
             - --advertise-host=$(POD_IP)
             {{- end }}
           ports:

@@ -8,13 +8,13 @@ import java.util.stream.IntStream;
  * A range of node IDs in one namespace. On the command line, a range is written as {@code alpha:1-5}.
  *
  * @param namespace the namespace of the nodes
- * @param first the lowest node ID, at least 1
+ * @param first the lowest node ID, at least 0
  * @param last the highest node ID (inclusive), at least {@code first}
  */
 public record NodeRange(NamespaceName namespace, int first, int last) {
     /**
-     * The maximum number of nodes per namespace. The limit exists because dev-certs creates a directory with three
-     * files for each node.
+     * The maximum number of nodes per namespace. The limit exists because dev-certs creates a directory with four files
+     * for each node.
      */
     public static final int MAX_NODES = 10_000;
 

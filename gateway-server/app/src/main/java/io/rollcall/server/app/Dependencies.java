@@ -29,6 +29,9 @@ final class Dependencies {
     /** The number of seconds without progress after which a thread is considered hung. */
     int watchdogLimit = Watchdog.DEFAULT_LIMIT;
 
-    /** The console's time sources, which are separate so that a session can expire before a lease. */
+    /**
+     * The console's time sources. They are separate, so that a test can expire a console session without expiring
+     * leases.
+     */
     AdminConsole.Timing consoleTiming = AdminConsole.Timing.defaults();
 }

@@ -152,7 +152,10 @@ public final class Gateway implements AutoCloseable {
         lifecycle.register(base.watchdog()).start();
     }
 
-    /** Reloads the configuration file when it changes, and all files on SIGHUP, even if that arrived during startup. */
+    /**
+     * Starts to reload the configuration file when it changes, and all files on SIGHUP. A SIGHUP that arrived during
+     * startup causes a reload now.
+     */
     public void watchConfig(ConfigSource source, HangUpSignal hangUp) {
         reloader.watchConfig(source, hangUp);
     }

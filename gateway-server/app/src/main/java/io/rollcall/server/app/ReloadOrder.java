@@ -40,7 +40,7 @@ final class ReloadOrder {
             ClusterPart gateways, TenantPart tenants, DeletionService deletion, ApiPart api, AdminPart admin) {
         ReloadReports reports = gateways.reports();
         List<Reloadable> features = new ArrayList<>(List.of(
-                // These checks come first, so that a refusal changes nothing.
+                // The two checks come first, so that a configuration that they refuse is not partly applied.
                 new RestartCheck(
                         base.config(), (changed, problems) -> checkStart(changed, gateways.cluster(), problems)),
                 changed -> tenants.enrollment().rollout().ifPresent(rollout -> rollout.requireKeepsAnAddress(changed)),
@@ -65,7 +65,10 @@ final class ReloadOrder {
         problems.check(() -> cluster.checkAddress(changed));
     }
 
-    /** The node port has the strictest checks, so it validates the files before any port switches to them. */
+    /**
+     * Returns the code that installs a new server certificate on all ports. The node port has the strictest checks, so
+     * it validates the files first. A certificate that it refuses is installed nowhere.
+     */
     private static CertificateReloader.CertificateInstaller installer(
             TenantPart tenants, ApiPart api, AdminPart admin) {
         return (certificate, key) -> {

@@ -8,10 +8,10 @@ import java.util.SortedMap;
  * The result of a {@link ConfigCheck}.
  *
  * @param errors the problems that prevent a start and belong to no namespace
- * @param namespaces the problems of each configured namespace. A start would serve only those that have none.
+ * @param namespaces the problems of each configured namespace. The gateway would serve only the namespaces without any.
  * @param warnings the warnings that a start would log
  * @param hasXds whether the xDS server is installed
- * @param notChecked the subjects that only a start can check
+ * @param notChecked what this check cannot verify without starting the gateway, such as its ports
  */
 public record CheckReport(
         List<String> errors,

@@ -52,8 +52,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a configuration by running the code with which a start loads the configured files. The check binds no port,
- * opens no connection and changes nothing in the data directory, so it can run beside a gateway.
+ * Checks a configuration by loading its files with the same code that a starting gateway uses. The check binds no port,
+ * opens no connection and changes nothing in the data directory, so it can run beside a running gateway.
  */
 public final class ConfigCheck {
     private static final Logger log = LoggerFactory.getLogger(ConfigCheck.class);
@@ -103,7 +103,8 @@ public final class ConfigCheck {
     }
 
     private void checkProcess() throws IOException {
-        // Whether this process ignores SIGHUP does not depend on the configuration.
+        // Pass false for "ignores SIGHUP". That warning would describe this process, not the gateway or its
+        // configuration.
         StartupChecks.applyLimits(config, false).forEach(log::warn);
         new ServingState(alarms).checkExitOnOutOfMemory();
         TlsLibrary.require();
@@ -145,7 +146,7 @@ public final class ConfigCheck {
             found.put(namespace.name(), ofNamespace.all());
         }
 
-        // If all namespaces have problems, skip this step, whose alarm would only repeat them.
+        // If every namespace has a problem, skip this step. Its alarm that no namespace is served would add nothing.
         if (found.containsValue(List.of())) {
             loader.updateAlarms(found.keySet());
         }

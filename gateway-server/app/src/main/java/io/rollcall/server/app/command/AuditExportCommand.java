@@ -47,7 +47,8 @@ final class AuditExportCommand extends Subcommand {
 
     @Override
     void run() throws IOException {
-        // out() would ignore a failed write, and the export would continue to the end of the log.
+        // Write to the file descriptor directly. out() ignores a failed write, as on a closed pipe, so the export would
+        // keep reading to the end of the log.
         log.export(chain, start(), new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
     }
 

@@ -107,7 +107,10 @@ final class BackupCommand extends Subcommand {
         }
     }
 
-    /** A damaged backup is kept, because it can still restore the other namespaces. */
+    /**
+     * Returns a message if the backup contains a record that cannot be parsed. The caller keeps such a backup, because
+     * it can still restore the other namespaces.
+     */
     private static Optional<String> findDamage(Written backup) {
         return backup.records().stream()
                 .filter(RecordTypes::isDamaged)
@@ -117,7 +120,10 @@ final class BackupCommand extends Subcommand {
                         + " namespace.");
     }
 
-    /** The backup is usable without a stamp, and a gateway cluster can be backed up from a machine without a gateway. */
+    /**
+     * Records the backup's time in the data directory, from which the gateway reports it. A failure is only a warning,
+     * because the backup itself is usable, and may have been made on a machine that has no gateway.
+     */
     private void stamp(Backups backups, Written backup) {
         try {
             new BackupStamp(backups.dataDir()).write(backup.time());

@@ -72,7 +72,8 @@ final class ConfigOptions {
     /** Returns the options together with the file, which is the default one if {@code --config} is absent. */
     ConfigSource source() {
         Map<String, String> options = options();
-        // Every complete configuration has a trust domain, so this option means that no file is intended.
+        // A configuration file would contain the trust domain. A user who passes --trust-domain therefore intends to
+        // configure everything with options, so do not look for the default file.
         boolean usesDefault = file == null && !options.containsKey(Setting.TRUST_DOMAIN.name());
         return new ConfigSource(usesDefault ? defaultFile().orElse(null) : file, options);
     }
@@ -95,7 +96,8 @@ final class ConfigOptions {
     /** @throws ConfigException if the configuration is invalid; the message lists all errors */
     GatewayConfig read() {
         ConfigSource source = source();
-        // The file names the other files that a command reads and writes.
+        // Root must not use a file that another user controls, because it names the files that the command reads and
+        // writes.
         Optional.ofNullable(source.file()).ifPresent(RootGuard::check);
         if (file == null && source.file() != null) {
             command.commandLine().getErr().println("Using the configuration in " + source.file());

@@ -74,7 +74,10 @@ public final class Main {
         COMMANDS.put("version", VersionCommand.class);
     }
 
-    /** Evaluated only on demand, because a home directory with an unusable name must not affect other commands. */
+    /**
+     * The default paths are computed on demand. That fails if the home directory's name is unusable, which must not
+     * break the commands that do not need them.
+     */
     private final Supplier<Optional<DefaultPaths>> defaultPaths;
 
     private Main(Supplier<Optional<DefaultPaths>> defaultPaths) {
@@ -99,7 +102,8 @@ public final class Main {
         int exitCode =
                 Arrays.asList(arguments).indexOf("verify") == 1 ? AuditVerifyCommand.NOT_CHECKED : ExitCode.FAILED;
         try {
-            // Prepare "serve" first, because a SIGHUP terminates the process until its handler is installed.
+            // Prepare "serve" before anything else, because that installs the SIGHUP handler. Until then, a SIGHUP
+            // terminates the process.
             Collection<?> commands = arguments.length > 0 && arguments[0].equals(SERVE)
                     ? List.of(ServeCommand.prepare(starter))
                     : commandsFor(arguments);
@@ -179,8 +183,8 @@ public final class Main {
     }
 
     /**
-     * Keeps the exception's class name out of the message about an invalid argument. With a lambda in place of this
-     * class, the JVM would exclude picocli from its class-data archive, which slows down every start.
+     * Converts an argument, and reports an invalid one without the exception's class name. This must not be a lambda,
+     * because the JVM would then exclude picocli from its class-data archive, which slows down every start.
      */
     private record Converter<T>(Function<String, T> parser) implements ITypeConverter<T> {
         @Override

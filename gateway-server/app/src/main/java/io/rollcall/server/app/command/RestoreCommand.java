@@ -47,7 +47,8 @@ final class RestoreCommand extends Subcommand {
             throw usageError("standard input is a terminal; redirect it from a backup, and run kubectl without -t");
         }
         if (config.isEmpty()) {
-            // The default data directory would be created, and the gateway's real store would remain unchanged.
+            // Without this check, the backup would be restored into a new default data directory, and the gateway's
+            // real store would remain unchanged.
             throw usageError("specify the store with --config FILE, or with --data-dir DIR for SQLite");
         }
         try (Backups backups = BackupCommand.open(config)) {

@@ -105,7 +105,8 @@ final class ServeCommand extends Subcommand {
             log.info("using the configuration in {}", source.file().toAbsolutePath());
         }
         StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);
-        // The startup can wait for etcd indefinitely. No node is connected yet, so SIGTERM halts the process.
+        // During startup, which can wait for etcd indefinitely, SIGTERM halts the process at once. No node is connected
+        // yet, so there is nothing to shut down gracefully.
         AtomicReference<Runnable> onExit = new AtomicReference<>(() -> halt(0));
         Runtime.getRuntime()
                 .addShutdownHook(

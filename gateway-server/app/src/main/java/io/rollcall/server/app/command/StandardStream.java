@@ -19,7 +19,7 @@ enum StandardStream {
         return argument.toString().equals("-");
     }
 
-    /** {@link System#console} cannot be used, because it does not distinguish the two streams. */
+    /** Returns whether this stream is a terminal. {@link System#console} cannot answer that for a single stream. */
     boolean isTerminal() throws IOException, InterruptedException {
         // Prefer /proc, because a container image may have no other programs.
         Path link = Path.of("/proc/self/fd", descriptor);

@@ -74,7 +74,7 @@ abstract class Subcommand extends CommandHelp implements Callable<Integer> {
         } catch (CommandFailure e) {
             return fail(e, String.valueOf(e.getMessage()), e.exitCode());
         } catch (UnfinishedException e) {
-            // The usual prefix would wrongly state that the store is unchanged.
+            // Omit the usual prefix, such as "Nothing was restored", because the store may already have changed.
             return fail(e, String.valueOf(e.getMessage()), ExitCode.FAILED);
         } catch (OtherUserException e) {
             return fail(e, failureMessage(e.withCommand(spec.root().name(), maskedArguments())), ExitCode.USAGE);

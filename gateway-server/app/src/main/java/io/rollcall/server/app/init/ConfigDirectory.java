@@ -97,7 +97,10 @@ record ConfigDirectory(Path path) {
         }
     }
 
-    /** Returns a clause for the error message that names the paths that remain, or an empty string. */
+    /**
+     * Deletes the created paths. Returns a clause for the error message that names those that could not be deleted, or
+     * an empty string.
+     */
     private static String remove(Deque<Path> created) {
         List<String> remaining = new ArrayList<>();
         for (Path path : created) {

@@ -83,7 +83,7 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     public void write(Clock clock, SecureRandom random) throws IOException {
         Credential ca = GatewayCa.generate(clock);
         AdminToken token = AdminToken.generate(random);
-        // The configuration comes last, so that no gateway can start from the files of an interrupted run.
+        // Write gateway.yaml last, so that no gateway can start from the files of an interrupted run.
         new ConfigDirectory(directory)
                 .create(List.of(
                         new NewFile(CA, ca.certificatePem(), Readers.EVERYONE),
@@ -97,9 +97,10 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     }
 
     /**
-     * Returns whether an earlier run has written this installation. Its other settings may have been edited since.
+     * Returns whether the directory already holds this installation. Only the host names, the trust domain and the data
+     * directory are compared, because the user may have edited other settings since.
      *
-     * @throws IOException if the directory has an installation with other names, another trust domain or data directory
+     * @throws IOException if the directory holds an installation in which one of those three differs
      */
     public boolean exists() throws IOException {
         if (!Stream.of(CONFIG, CA, CA_KEY, MASTER_KEY).map(directory::resolve).allMatch(Files::isRegularFile)) {
@@ -119,7 +120,10 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
         return true;
     }
 
-    /** Replaces the token's hash in a configuration file, and the {@value #ADMIN} beside it. Returns the latter. */
+    /**
+     * Generates a new administrator token. Writes its hash to the configuration file, and its secret to the
+     * {@value #ADMIN} in the same directory. Returns the path of {@value #ADMIN}.
+     */
     public static Path resetAdminToken(Path configFile, GatewayConfig config, SecureRandom random) throws IOException {
         AdminToken token = AdminToken.generate(random);
         String host = config.get(Setting.PUBLIC_ADDRESSES).stream()
@@ -132,7 +136,8 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
         String yaml = Files.readString(configFile);
         Matcher previous = TOKEN_LINE.matcher(yaml);
 
-        // The copy keeps the owner and the mode. Writing it first leaves admin.json intact if the file is read-only.
+        // Edit a copy, which keeps the file's owner and mode, and rename it at the end. The copy is written before
+        // admin.json, so that a read-only configuration leaves the old token in admin.json intact.
         Path target = configFile.toRealPath();
         Path copy = target.resolveSibling(target.getFileName() + ".unfinished");
         Path admin = configFile.resolveSibling(ADMIN);
