@@ -30,10 +30,12 @@ public final class Crowd {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int CHANGES_PER_SECOND = 20;
     private static final int TIMED_UPDATES = 120;
-    // This is not a whole number of seconds, so the leader changes fall at different times between two batches.
+    // The gateway sends changes to watchers in batches. At 20 updates per second, this period is not a whole number of
+    // seconds, so the leader changes occur at varying times within a batch.
     private static final int UPDATES_PER_LEADER_CHANGE = 33;
 
-    // Each phase gives the members distinct ports from a higher range. member.py waits for the first two ranges too.
+    // In each phase, the members publish ports from a higher range, so a port shows which phase a view has reached.
+    // member.py has the same values for the first two ranges.
     private static final int FIRST_FORMED_PORT = 10_000;
     private static final int FIRST_UPDATED_PORT = 20_000;
     private static final int FIRST_TIMED_PORT = 30_000;

@@ -27,7 +27,7 @@ from restarts import summarize
 
 HERE = Path(__file__).resolve().parent
 MEMBER_CORES = CLIENT_CORES[:1]
-# Real members have a CPU each. These share one, which the optimizing compiler must not occupy.
+# Real members have a CPU each, but these share one. Turn off the optimizing compiler, which would compete with them.
 JAVA_OPTIONS = ["-Xmx6g", "-Xmn1g", "-Xss256k", "-XX:TieredStopAtLevel=1"]
 LEADER_CHANGES_PER_ROUND = 40
 LEADER_CHANGE_PERIOD = 0.1

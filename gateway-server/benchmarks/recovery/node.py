@@ -26,7 +26,9 @@ def serve(listener):
 
 
 def admits(member):
-    """A member that has just been killed is still listed, and its successor listens before it is ready."""
+    """Returns whether a member accepts a new node. The node list is not enough, because a member that was just killed
+    is still listed, and its restarted process opens the port before it is ready.
+    """
     try:
         with socket.create_connection((HOST, member.port), 1) as connection:
             return connection.recv(1) == b"+"

@@ -212,7 +212,7 @@ def measure(checkout, parent):
     print(f"Measuring {checkout} (logs: {directory})", flush=True)
     with Deployment(checkout, directory) as deployment:
         deployment.start_gateway()
-        # Restarting workers use all cores, which would delay the other scenarios.
+        # Run the torchrun scenarios separately, because their restarting workers would delay the other scenarios.
         return run_together(CLIENT_SCENARIOS, deployment) + run_together(TORCH_SCENARIOS, deployment)
 
 

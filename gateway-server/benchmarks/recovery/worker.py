@@ -6,7 +6,7 @@ import time
 
 
 def exit_with(agent):
-    """A worker would survive kill -9 of its agent, but not the loss of the machine."""
+    """Exits when the agent is gone. The benchmark simulates a lost machine, but kills only the agent."""
     while os.getppid() == agent:
         time.sleep(0.1)
     os._exit(1)

@@ -21,8 +21,8 @@ import java.util.Scanner;
 import java.util.stream.IntStream;
 
 /**
- * The Java nodes of restarts.py, whose class Fleet describes the input and output. This file is compiled against the
- * client of each build, so it uses only the public API.
+ * The Java nodes of restarts.py. The class Fleet in deployment.py describes the input and output. This file is compiled
+ * against the client of each build, so it uses only the public API.
  */
 public final class Fleet {
     private static final int NODES_PER_WATCHER = 10;

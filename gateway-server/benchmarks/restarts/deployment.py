@@ -30,7 +30,8 @@ def configure_network():
     commands = [
         "link set lo up",
         "route add local 127.1.0.0/16 dev lo",
-        # A client also tries to renew at the hosts of its targets, for which the gateway has no certificate.
+        # A client also tries to renew at the hosts of its targets, for which the gateway has no certificate. Block
+        # that.
         "rule add pref 2 lookup local",
         "rule del pref 0",
         f"rule add pref 1 to 127.1.0.0/16 dport {node_port(0) + 1} prohibit",
@@ -187,7 +188,8 @@ class Deployment(contextlib.ExitStack):
         file = self.directory / f"{kind}-{numbers[0]}.txt"
         file.write_text("".join(f"{self._targets(number)} {self.nodes[number]}\n" for number in numbers))
         if kind == "java":
-            # Real nodes have a CPU each. These share one, which the optimizing compiler must not occupy.
+            # Real nodes have a CPU each, but these share one. Turn off the optimizing compiler, which would compete
+            # with them.
             options = ["-XX:TieredStopAtLevel=1", "-Xms4g", "-XX:+UseTransparentHugePages"]
             options += ["-cp", self.client_jar]
             command = ["java", *options, HERE / "Fleet.java", file]

@@ -1,4 +1,6 @@
-"""The Python nodes of restarts.py, whose class Fleet describes the input and output: fleet.py python|legacy FILE
+"""The Python nodes of restarts.py: fleet.py python|legacy FILE
+
+The class Fleet in deployment.py describes the input and output.
 
 ``fleet.py enroll FILE`` enrolls the directories in a file whose lines consist of a join token and a directory.
 """

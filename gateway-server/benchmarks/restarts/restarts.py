@@ -19,11 +19,12 @@ PAIRS = 3
 UTILIZATION = 0.6
 """The part of the CPU limit that the fleet uses in the steady state."""
 LOOSER = 1.6
-# All times are in seconds. The settling time includes an update check of each node.
+# All times are in seconds. The settling time is long enough for each node to check for updates once.
 SETTLING_TIME, STEADY_TIME, LONG_OUTAGE, TIMEOUT = 45, 20, 600, 300
 
 JAVA = [("java", range(NODES))]
-# Hundreds of threads in one interpreter would starve each other, and any Java nodes on their core.
+# The Python nodes are split into processes of 50, because hundreds of threads in one interpreter would starve each
+# other. They would also starve Java nodes on the same core, so this mix has none.
 MIXED = [*(("python", range(first, first + 50)) for first in range(0, 200, 50)), ("legacy", range(200, 400))]
 
 Result = collections.namedtuple("Result", "seconds cpu_seconds")

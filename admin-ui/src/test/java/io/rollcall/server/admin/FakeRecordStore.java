@@ -71,13 +71,14 @@ public final class FakeRecordStore implements RecordStore {
 
     @Override
     public synchronized boolean commit(List<Change> changes) throws IOException {
-        // The history is written in the background, and must not use up the race that a test has prepared for a
-        // request.
+        // The gateway writes its history in the background. Such a write must not trigger the hook that a test has
+        // prepared for a request's commit.
         if (changes.stream()
                 .anyMatch(change -> change.isWrite() && change.kind().isHistory())) {
             return apply(changes);
         }
-        // A token's use is stored before its request is handled, whereas a race must follow the request's checks.
+        // Skip the hook for the write that records a token's use. That write precedes the request's checks, and the
+        // simulated race must happen after them.
         if (!changes.stream().filter(Change::isWrite).map(Change::kind).toList().equals(List.of(Kind.API_TOKEN_USE))) {
             Runnable race = beforeNextCommit;
             beforeNextCommit = () -> {};

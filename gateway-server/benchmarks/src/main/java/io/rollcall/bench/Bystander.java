@@ -45,8 +45,8 @@ final class Bystander implements Closeable {
     }
 
     /**
-     * Sends heartbeats at a fixed rate of 100 per second, regardless of late replies. Returns their sorted latencies in
-     * milliseconds, each measured from the time at which the heartbeat was due.
+     * Sends heartbeats at a fixed rate of 100 per second, and catches up after a late reply. Returns their sorted
+     * latencies in milliseconds, each measured from the time at which the heartbeat was due.
      */
     List<Double> sendHeartbeatsWhile(BooleanSupplier condition) {
         HeartbeatRequest request = HeartbeatRequest.newBuilder()

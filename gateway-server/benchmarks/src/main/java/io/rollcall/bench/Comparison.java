@@ -23,8 +23,8 @@ final class Comparison {
     private static final int ROUNDS = 6;
 
     /**
-     * How often to warm up the servers in turn. There are many short passes, because the load generator is cold at
-     * first. With two long passes, the server that came first appeared to need up to a third more CPU time.
+     * The number of warm-up passes, each of which covers all servers. The load generator is itself cold at first, so
+     * there are many short passes. With two long passes, the first server appeared to need up to a third more CPU time.
      */
     private static final int WARM_UP_PASSES = 12;
 

@@ -55,7 +55,7 @@ final class Etcd implements WatchClient {
     private static final String KEYS = Nodes.NAMESPACE + "/";
     private static final String KEYS_END = Nodes.NAMESPACE + "0"; // exclusive range end: '0' follows '/' in ASCII
 
-    /** The gateway writes only in transactions, so it has no generated stub for this method. */
+    /** Defined by hand, because the gateway writes only in transactions, and so has no generated stub for Put. */
     private static final MethodDescriptor<byte[], byte[]> PUT = RawMethod.of("etcdserverpb.KV/Put", RawMethod.BYTES);
 
     static boolean isInstalled() {

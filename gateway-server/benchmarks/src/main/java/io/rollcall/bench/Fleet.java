@@ -70,7 +70,7 @@ final class Fleet implements Closeable {
 
     /** Sends the node's heartbeats every five seconds, once its registration is complete. Returns that registration. */
     ListenableFuture<?> keepAliveAfter(ListenableFuture<?> registration, int node) {
-        // The delay spreads the heartbeats evenly. A server handles a burst at a lower cost per heartbeat.
+        // Spread the nodes' heartbeats evenly over the interval. A burst would cost the server less per heartbeat.
         Runnable first = () -> sendHeartbeat(node, openStream(node));
         registration.addListener(
                 () -> timer.schedule(first, node * INTERVAL_MILLIS / size(), TimeUnit.MILLISECONDS), timer);

@@ -68,7 +68,8 @@ final class HandshakeBurst {
         }
         int answered = 0;
         int waiting = clients.size();
-        // An overloaded gateway answers the newest first, so reading in order would make those clients seem stalled.
+        // Read the replies as they arrive. An overloaded gateway answers the newest connections first, so if this loop
+        // read them in order, those clients would appear to have stalled.
         while (waiting > 0 && selector.select(TIMEOUT_MILLIS) > 0) {
             for (SelectionKey ready : selector.selectedKeys()) {
                 ready.cancel(); // The next selection removes the key.

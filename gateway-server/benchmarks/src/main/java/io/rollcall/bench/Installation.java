@@ -83,7 +83,7 @@ final class Installation {
         return start(List.of("--data-dir=" + PrefilledStore.copy(dir.resolve("data"), dir)));
     }
 
-    /** Changes the API token regularly, because a gateway limits the actions of each. */
+    /** Sends a request to the administration API. Every 100 requests, it switches to a new API token. */
     private JsonNode administer(String path, Map<String, ?> body) throws IOException {
         if (++changes % 100 == 0) {
             Map<String, ?> next = Map.of(

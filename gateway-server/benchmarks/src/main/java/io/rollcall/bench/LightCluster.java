@@ -31,10 +31,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The {@link LightMember}s of one namespace, which share an event loop. Must be used by one thread. */
 final class LightCluster implements Closeable {
-    /** How long the Java client waits at most for a gateway that has restarted. Netty's default is 10 s. */
+    /**
+     * The longest time that the Java client waits for a handshake with a restarted gateway. Netty's default is 10 s.
+     */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Without a small window, a frozen member would accept far more than the buffer of an unreachable socket holds. */
+    /**
+     * The flow-control window of a member that will freeze. With the default window, its event loop would keep
+     * accepting far more data than a machine that has really lost its network.
+     */
     private static final int FREEZING_WINDOW_BYTES = 64 << 10;
 
     private final String namespace;
@@ -86,7 +91,7 @@ final class LightCluster implements Closeable {
                 context.connect(remote, source, promise);
             }
 
-            /** The TLS handler reads its timeout just after its first write. */
+            /** Sets the handshake timeout during the first write, because the TLS handler reads it right afterward. */
             @Override
             public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
                 context.write(data, promise);
@@ -152,8 +157,8 @@ final class LightCluster implements Closeable {
     }
 
     /**
-     * Returns the longest sample since the previous call. A heartbeat needs several tasks, so with a lag of many seconds,
-     * members expire because this process is overloaded.
+     * Returns the longest wait that {@link #sampleLag} has measured since the previous call. If it is many seconds,
+     * members may expire because this process is overloaded, and not because of the gateway.
      */
     double takeMaxLagSeconds() {
         return maxLagNanos.getAndSet(0) / 1e9;

@@ -176,7 +176,10 @@ final class LimitBenchmark {
             }
         }
 
-        /** The gateway learns a client's tenant only in the handshake, so the small cluster waits among all others. */
+        /**
+         * Waits until the small cluster is back after a restart. The gateway learns a client's tenant only during the
+         * handshake, so it cannot let the small cluster's connections go ahead of the large cluster's.
+         */
         private void awaitSmallCluster() throws IOException, InterruptedException {
             long readyAt = System.nanoTime();
             table.row("time until the gateway is ready, s", seconds());

@@ -57,7 +57,7 @@ public final class Main {
         // PrefilledStore runs the gateway's store code in this process. Suppress its log output, which would be mixed
         // with the results.
         ((Logger) LoggerFactory.getLogger("io.rollcall")).setLevel(Level.WARN);
-        // The gateway never resumes a TLS session. Without this property, only etcd would be spared full handshakes.
+        // Turn off TLS session resumption. The gateway never resumes sessions, so it would favor only etcd.
         System.setProperty("io.netty.handler.ssl.openssl.sessionCacheClient", "false");
         TlsLibrary.require();
         SqliteLibrary.require();

@@ -16,7 +16,7 @@ import java.util.List;
 
 /**
  * Measures the live heap per registered node (after all nodes have been listed once), the live heap per idle
- * connection, and the resident memory of an idle server. {@link RestartBenchmark} measures the resident memory of a
+ * connection, and the resident memory of an idle server. {@link ScaleBenchmark} measures the resident memory of a
  * server with many connections.
  */
 record MemoryBenchmark(Testbed testbed) {

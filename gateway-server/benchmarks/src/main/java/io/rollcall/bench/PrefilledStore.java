@@ -50,7 +50,7 @@ final class PrefilledStore {
 
     private static final int BATCH = 1_000;
 
-    /** Matches {@link Nodes#LONG_TIMEOUTS}, so that the gateway does not rewrite the nodes. */
+    /** The same timing as {@link Nodes#LONG_TIMEOUTS}. With another one, the gateway would rewrite every node. */
     private static final LeaseTiming TIMING = LeaseTiming.of(Duration.ofHours(1), Duration.ofDays(1));
 
     private PrefilledStore() {}

@@ -27,7 +27,12 @@ record WatchBenchmark(Testbed testbed) {
     private static final Workload MANY =
             new Workload(1_000, 10, Duration.ofSeconds(70), Duration.ofMillis(1_500), Duration.ofSeconds(8), 3);
 
-    /** @param rampUp the unmeasured start of each round, which must be longer than the time between two batches */
+    /**
+     * The load and the duration of one comparison.
+     *
+     * @param rampUp the unmeasured start of each round, which must be longer than the time between two batches of
+     *     changes
+     */
     private record Workload(
             int watchers, int changesPerSecond, Duration warmUp, Duration rampUp, Duration roundTime, int rounds) {}
 
@@ -44,10 +49,13 @@ record WatchBenchmark(Testbed testbed) {
         compare(servers, FEW);
     }
 
-    /** Omits the ceiling, which sends one message per change, and so is no bound for a gateway that sends batches. */
+    /**
+     * Measures 1,000 watchers, without the {@link CeilingServer}. That server sends one message per change, so a
+     * gateway that sends changes in batches can be faster.
+     */
     void measureManyWatchers() throws Exception {
         Map<Target, Watchers> servers = watchGateways(testbed.startGateways(MANY.watchers(), Nodes.UNRESTRICTED), MANY);
-        // At this low rate a JVM warms up slowly, so the gateways do so at the same time. etcd needs only the ramp-up.
+        // At this low rate, a JVM warms up slowly, so all gateways warm up at the same time. etcd needs no warm-up.
         ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
         try {
             servers.values().forEach(watchers -> watchers.publishOn(publisher));

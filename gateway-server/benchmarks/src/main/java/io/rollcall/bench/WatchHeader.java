@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Reads a watch message without its nodes and changes, which thousands of members could not parse on one machine. */
+/**
+ * Parses only the header fields of a watch message, and skips its nodes and changes. One machine could not parse those
+ * for thousands of members.
+ */
 final class WatchHeader implements Marshaller<WatchNodesResponse> {
     static final MethodDescriptor<WatchNodesRequest, WatchNodesResponse> METHOD =
             GatewayServiceGrpc.getWatchNodesMethod().toBuilder()

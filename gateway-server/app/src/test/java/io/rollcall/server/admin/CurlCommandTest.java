@@ -18,7 +18,7 @@ class CurlCommandTest {
     @TempDir
     private Path directory;
 
-    /** The console certificate is valid for localhost. */
+    /** The columns are the parameters. If the gateway has a console certificate, it is valid only for localhost. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             localhost           |                         | false | true

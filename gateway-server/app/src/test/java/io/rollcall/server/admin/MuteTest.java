@@ -154,7 +154,7 @@ class MuteTest extends GatewayConsoleTest {
         setup.createNamespace("shop");
 
         assertThat(fixture.records(Kind.MUTE)).isEmpty();
-        // A gateway whose watch of the mutes is behind still has the record.
+        // Put the old record back, as at a gateway that has not yet received its deletion.
         store.put(Kind.MUTE, "shop", stored);
         store.notifyListeners();
         assertThat(isMuted("shop")).isFalse();

@@ -45,7 +45,7 @@ class NamespaceDeletionTest extends GatewayConsoleTest {
     @Tag("long")
     void aSlowDeletion_returns202_andContinuesInTheBackground() throws IOException {
         Browser admin = fixture.signedIn();
-        // A token's first use is stored, and must not be the commit after which the store fails.
+        // Use the token once now. Its first use is written to the store, which would trigger the failure too early.
         fixture.newBrowser().get("/api/v1/namespaces", "Authorization", "Bearer " + token);
         store.afterNextCommit(() -> store.setFailing(true));
 

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RoleMatrixTest {
     private static final String TEAM = "canary";
 
-    /** This name is the start of the other team's name, which must grant nothing. */
+    /** A second team. Its name is a prefix of {@link #TEAM}, which must give it no access to that team. */
     private static final String RIVAL = "can";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(?:\\w+:)?(\\w+)}");
@@ -57,7 +57,9 @@ class RoleMatrixTest {
             + " 'files': {'ca': '%s', 'keys': '%s'}}";
     private static final int MAX_TARGETS = 400;
 
-    /** In ascending order. A role in a team or in all namespaces has all permissions up to a certain one. */
+    /**
+     * The permissions in ascending order. A role in a team or in all namespaces has all of them up to a certain one.
+     */
     enum Permission {
         NOTHING,
         SIGN_IN,
@@ -67,7 +69,10 @@ class RoleMatrixTest {
         ADMINISTER,
         RUN_TEAM,
         CENTRAL,
-        /** Creating accounts, roles and tokens, which even a central administrator's personal token cannot. */
+        /**
+         * Creating accounts, roles and tokens. A personal token never has this, even if its owner administers
+         * everything.
+         */
         GRANT
     }
 
@@ -257,7 +262,7 @@ class RoleMatrixTest {
     }
 
     private void checkAllRows() throws Exception {
-        // The routes that list namespaces, blocks, users and tokens need something to hide.
+        // Create a namespace, a block, a user, a token and an event, so that the lists have something that could leak.
         expand("{name} {external} {user} {token} {event}");
         for (Row row : rows()) {
             for (Caller caller : callers) {
@@ -308,7 +313,8 @@ class RoleMatrixTest {
 
     private List<Object> storedState() {
         List<Object> state = new ArrayList<>();
-        // Any request may update the first two kinds, and timers write the others.
+        // Ignore the records that change anyway. Any request may update sessions and token uses, and timers write the
+        // rest.
         EnumSet.complementOf(
                         EnumSet.of(Kind.SESSION, Kind.API_TOKEN_USE, Kind.UPTIME, Kind.OBSERVED_TIME, Kind.INCIDENTS))
                 .forEach(kind -> state.add(fixture.records(kind)));

@@ -107,7 +107,10 @@ class DocumentationTest {
         assertThat(cited).contains("B1", "T2").isSubsetOf(definedGuarantees());
     }
 
-    /** The name of a test starts with the IDs of its guarantees. A blank line precedes each method's annotations. */
+    /**
+     * Finds the guarantees by the IDs at the start of the tests' names. The source is split into methods at blank
+     * lines.
+     */
     @Test
     void everyGuarantee_hasATestInTheDefaultRun() throws IOException {
         Set<String> tested = Stream.concat(filesEndingWith("Test.java"), filesEndingWith("IT.java"))

@@ -91,7 +91,8 @@ class IncidentsIT {
             NodeCalls.leave(cluster.node(2), 2, request -> request);
             awaitIncidents(cluster.admin, cluster.name, "degraded ongoing stopped");
 
-            // The witness's later incident shows that the recorder has observed the end of the first one.
+            // End the first incident, and then cause one in a second cluster. Once that is listed, the recorder has
+            // also seen the first one end, although it has not stored the end yet.
             cluster.admin.ok("node revoke " + cluster.name + " 2 --reason retired --yes");
             witness.startMember(1);
             NodeCalls.leave(witness.node(1), 1, request -> request);

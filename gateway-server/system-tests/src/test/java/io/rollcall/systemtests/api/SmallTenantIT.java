@@ -201,7 +201,10 @@ class SmallTenantIT {
         awaitAlarm(gateway, "connection_budget");
     }
 
-    /** Without teams, the same namespaces are twenty tenants, which exhaust the reserve. Those rows are the control. */
+    /**
+     * The rows without teams are the control. There, the same namespaces count as twenty tenants, and exhaust the
+     * reserve.
+     */
     @ParameterizedTest
     @CsvSource({
         "TOO_MANY_CONNECTIONS, true",

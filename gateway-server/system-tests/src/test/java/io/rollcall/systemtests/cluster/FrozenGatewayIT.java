@@ -103,7 +103,7 @@ class FrozenGatewayIT {
         assertThat(times).allSatisfy((name, time) -> assertThat(time).as(name).isLessThan(Duration.ofSeconds(15)));
     }
 
-    /** Returns the gateway that forwards heartbeats, because rebalancing may have moved the namespace. */
+    /** Finds the standby, which is the gateway that forwards heartbeats. Rebalancing may have changed the owner. */
     private static GatewayProcess standby(GatewayProcess a, GatewayProcess b) throws Exception {
         String series = Metrics.forwarded("heartbeat");
         double atA = Metrics.value(a, series);
@@ -140,7 +140,7 @@ class FrozenGatewayIT {
         return credentials;
     }
 
-    /** A node's identity determines the gateway that it prefers. */
+    /** Enrolls nodes until one prefers the given gateway. A client orders the gateways by its node's identity. */
     private Path enrollPreferring(RunningGateway gateway) throws IOException {
         List<Target> parsed = targets.stream().map(Target::parse).toList();
         while (true) {

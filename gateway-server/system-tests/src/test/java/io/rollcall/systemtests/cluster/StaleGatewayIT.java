@@ -64,8 +64,9 @@ class StaleGatewayIT {
             try (GatewayUsers users = new GatewayUsers(standby, sameSessionAt(standby, admin))) {
                 register(blocked, 2, 22);
 
-                // The registration's message may carry the first age before the gateway has sampled it. If the age
-                // returned to zero that early, no further message would follow, because the clock is frozen.
+                // Wait for two different ages. The first may arrive with the registration's message, before the gateway
+                // has sampled it. If the age then returned to zero, the gateway would see no change, and with its clock
+                // frozen, it would send no further message.
                 freshness.age = Duration.ofSeconds(3);
                 await().until(() -> users.watchAgeMillis() == 3_000);
                 freshness.age = Duration.ofSeconds(7);

@@ -268,7 +268,7 @@ class NginxIT {
         assertThat(page).hasURL(url + "/namespaces/alpha");
         assertThat(state(page)).hasText("Live");
 
-        // The variable stands for the system's trust store, which --cacert would replace.
+        // CURL_CA_BUNDLE stands in for the system's trust store. The command fails if it overrides that with --cacert.
         String command = page.locator("#api-commands pre").first().textContent();
         try (ChildProcess curl = ChildProcess.command(
                 List.of(
@@ -286,7 +286,7 @@ class NginxIT {
 
         cliTrusting("ca.pem").assertFails("namespace list", 4, "a proxy serves the URL", "remove ca");
         cliTrusting("public-ca.pem").ok("namespace create payments");
-        // The gateway can find the error only if nginx has let the large body pass.
+        // The body is invalid at its end. A JSON error therefore proves that nginx has passed all of it to the gateway.
         HttpResponse<String> large = HttpClient.newBuilder()
                 .sslContext(ConsoleHttp.trusting(dir.resolve("public-ca.pem")))
                 .build()

@@ -65,14 +65,14 @@ class BackupTimerIT {
         assertThat(host.sh("runuser -u rollcall -- rollcall-gateway restore " + backup))
                 .contains("1 namespace", "1 enrolled key");
         startGateway();
-        // Only a gateway that has the namespace's CA and the node's key accepts these credentials.
+        // This succeeds only if the restore has brought back the namespace's CA and the node's key.
         host.sh("rollcall doctor --register --credentials /root/node");
 
         assertThat(host.sh("dpkg --purge rollcall")).contains("Keeping " + BACKUPS);
         assertThat(host.path(backup)).isNotEmptyFile();
     }
 
-    /** Simulates a night in which the machine was off, for which the timer makes up. */
+    /** Simulates a night in which the machine was off, so that the timer runs the missed backup immediately. */
     private void letTheTimerElapse() throws Exception {
         host.sh("""
                 systemctl stop rollcall-backup.timer

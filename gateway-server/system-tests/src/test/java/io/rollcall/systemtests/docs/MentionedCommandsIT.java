@@ -41,7 +41,10 @@ class MentionedCommandsIT {
 
     private static final Pattern WORD = Pattern.compile("\\G *((?:'[^'\\n]*'|\"[^\"\\n]*\"|[^\\s'\"|&;<>#()\\[])+)");
 
-    /** The pages, and the refusals and issues that pages quote. Only a command prints the errors of PasswordReset. */
+    /**
+     * The sources of text that the console shows: its pages, and the refusals and issues that they quote. PasswordReset
+     * is excluded, because only a command prints its errors.
+     */
     private static final Pattern CONSOLE_TEXTS = Pattern.compile(
             "admin-ui/src/main/(java|jte)/(?!.*PasswordReset).*|.*/src/main/.*/(tenant/enroll|registry/health)/.*");
 
@@ -74,7 +77,10 @@ class MentionedCommandsIT {
         assertThat(problems).isEmpty();
     }
 
-    /** A reader of the console has no manual at hand, and the console has no log of the gateway or of a node. */
+    /**
+     * A user of the console has no manual at hand, so each command in its advice must be complete. The console shows no
+     * logs, so its advice must not refer to one without saying where it is.
+     */
     @Test
     void theConsole_advisesOnlyCompleteCommands_andPromisesNoLog() throws IOException {
         List<String> problems = new ArrayList<>();

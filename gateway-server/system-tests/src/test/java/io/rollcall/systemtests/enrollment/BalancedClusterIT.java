@@ -74,7 +74,9 @@ class BalancedClusterIT {
         SHUTTING_DOWN,
         FULL_DISK,
         HANGING_DISK,
-        /** The gateway is stale at first, and behind once another gateway has made a change. */
+        /**
+         * The gateway loses etcd. Its state is only stale at first, and is behind once another gateway makes a change.
+         */
         WITHOUT_ETCD,
         BEHIND,
         /** The gateway cannot learn that it is behind, so it keeps passing the check of the enrollment port. */
@@ -151,7 +153,10 @@ class BalancedClusterIT {
         assertThat(audit.text()).doesNotContain("\"from\":\"" + BalancedCluster.BALANCER);
     }
 
-    /** In the table, only chance decides whether a new node reaches this gateway twice. Here it always does. */
+    /**
+     * The parameterized test leaves it to chance whether a new node reaches the gateway that has missed its enrollment.
+     * Here the node connects to that gateway directly.
+     */
     @Test
     @Tag("long")
     void aGatewayThatHasMissedAnEnrollment_causesOnlyATransientFailure() throws Exception {
@@ -182,7 +187,8 @@ class BalancedClusterIT {
         cluster.secondToEtcd.redirect(1);
         cluster.awaitDown("nodes/gateway-2");
 
-        // Without retries, every second request would fail if the gateway that is behind received any.
+        // HAProxy alternates between the gateways, and these requests are not retried. If the gateway that is behind
+        // still received requests, every second one would fail.
         for (int i = 0; i < 4; i++) {
             Enrollment.in(node, JvmSetup.TIMEOUT).checkRenewal();
         }

@@ -62,7 +62,8 @@ class TeamExperimentsIT {
 
     @BeforeEach
     void start() throws Exception {
-        // A full collection would otherwise leave dead space, and the JDK's soft cache of parsed certificates.
+        // These options make a full collection free everything. By default, it leaves some dead space, and keeps the
+        // JDK's softly referenced cache of parsed certificates.
         List<String> options = GatewayJvm.shippedOptions();
         options.addAll(List.of("-Xmx512m", "-XX:MarkSweepDeadRatio=0", "-XX:SoftRefLRUPolicyMSPerMB=0"));
         gateway = GatewayBuilder.in(dir)
@@ -91,7 +92,8 @@ class TeamExperimentsIT {
             List<ChildProcess> cutOff = startExperiment(python, "ml-cut", link.target(), 0);
             cutOff.forEach(node -> node.awaitText("accuracy"));
             link.redirect(TestPorts.reserve());
-            // The five are deleted a whole idle time after this, so the sixth is silent for longer than that time.
+            // The five namespaces below are created after this point, and are deleted only after a whole idle time. By
+            // then, ml-cut has been silent for longer than the idle time.
             poll().until(() -> count("ml-cut", "failed") == NODES);
             long expiredAt = System.nanoTime();
 

@@ -133,7 +133,10 @@ class ThrowawayIT {
         return key.enroll(gateway, token).connect(gateway);
     }
 
-    /** The steps are too long to count against leases (T4), as if the live nodes sent heartbeats. */
+    /**
+     * Advances the clock in jumps of up to 30 s. The gateway treats such a jump as its own downtime (T4), so leases
+     * stay valid without heartbeats.
+     */
     private void pass(int seconds) {
         gateway.sweepIdleNamespaces();
         for (int left = seconds; left > 0; left -= 30) {

@@ -90,7 +90,8 @@ class WrongClockIT {
                 .enroll(admin.token(namespace, 1).format());
         EnrolledFiles.makeDue(dir);
         clock = new WallClock(dir);
-        // The test's server certificate is only minutes old, so the gateway moves ahead of a node that is behind.
+        // To simulate a node that is behind, move the gateway's clock forward instead. The server certificate is only
+        // minutes old, so a node in the past would reject it as not yet valid.
         Duration gatewayOffset = Duration.ofMinutes(Math.max(0, -minutes));
         gateway.clock().stepWallClock(gatewayOffset);
         clock.step(gatewayOffset.plusMinutes(minutes));

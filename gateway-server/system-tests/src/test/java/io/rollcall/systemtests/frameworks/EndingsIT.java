@@ -213,7 +213,7 @@ class EndingsIT {
         Files.deleteIfExists(serving);
         ChildProcess process = program.launcher().start(namespace);
         try {
-            // A program that cannot throw does not call Ending.serve.
+            // A program without a failure text never calls Ending.serve, so it creates no file to wait for.
             await("the program to serve")
                     .failFast(() -> assertThat(process.isAlive())
                             .as("%s", process.lines())
@@ -240,7 +240,10 @@ class EndingsIT {
         return new Prometheus(home, configuration);
     }
 
-    /** RollcallClusterDegraded ends one evaluation after RollcallClusterDown has begun, so the result must last. */
+    /**
+     * Waits until this is the only alert for three seconds. RollcallClusterDegraded can fire together with
+     * RollcallClusterDown for one evaluation, so a single query is not enough.
+     */
     private static void awaitAlert(Prometheus prometheus, ManagedNamespace namespace, String alert) {
         await(alert).ignoreExceptions().during(Duration.ofSeconds(3)).untilAsserted(() -> assertThat(
                         alerts(prometheus, namespace))

@@ -127,7 +127,8 @@ abstract class DisasterGuideScenarios {
         eventually("ten checks", () -> assertThat(older.log()).containsPattern("the check (passed|failed)"));
         assertThat(older.log()).doesNotContain("the check passed").contains("in the role restart");
         if (server() == StockServer.GALERA) {
-            // A state transfer can take longer than those checks.
+            // Also check that the older member has not begun to join, because a state transfer can outlast its ten
+            // checks.
             assertThat(first.call("identity")).contains("wsrep_cluster_size\t1");
         }
         cluster.write(first);
@@ -140,7 +141,10 @@ abstract class DisasterGuideScenarios {
         older.kill();
     }
 
-    /** If the recovered member formed a cluster again, it would lack the write that the others accept meanwhile. */
+    /**
+     * Checks that the recovered member rejoins after a restart. If it formed a new cluster again, it would lack the
+     * write that the other members accept while it is down.
+     */
     void assertRestartKeepsLaterWrites() throws Exception {
         first.kill();
         cluster.write(cluster.machine(2));

@@ -17,7 +17,8 @@ abstract class ForcedRecoveryScenarios extends DisasterGuideScenarios {
         first.awaitLog("the server is not ready");
         assertThat(others).noneMatch(machine -> machine.log().contains("the check passed"));
 
-        // The replacements have no data, so they can keep waiting.
+        // Only the survivor needs to stop. The replacements have no data, so they can keep running until it has
+        // recovered.
         guide.stop(List.of(first));
         guide.recover(first);
         cluster.assertReady("a lost majority");

@@ -30,7 +30,8 @@ class GaleraCrashIT {
             }
             cluster.form();
 
-            // Node 1 would win a tie, so only the positions can save the write that it misses.
+            // Node 1 misses a write. It would win a tie, so the write survives only if the recovery compares the
+            // positions.
             cluster.machine(1).kill();
             cluster.write(cluster.machine(3));
             cluster.killAll();

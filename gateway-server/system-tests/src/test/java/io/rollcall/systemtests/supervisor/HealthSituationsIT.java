@@ -78,7 +78,8 @@ class HealthSituationsIT {
             etcdLosesItsQuorum();
             allMachinesDie();
             ratisLosesItsQuorum();
-            // The restart loop begins late, because it occupies half a core. Its fault dates from the member's stop.
+            // Start the restart loop late, because it uses half a core. That does not delay its alert, because the
+            // fault began when the member was stopped.
             misconfigured.start();
             anInMemoryClusterWaits();
             await("a restart loop")
@@ -124,7 +125,8 @@ class HealthSituationsIT {
                             .isEqualTo(it.alerts());
                     assertThat(fleet.query("ALERTS" + selector + ",alertstate=~'" + alertStates + "'}", "alertname"))
                             .isEqualTo(it.alerts());
-                    // Without a fault that grows older, a quiet cluster cannot raise an alert later either.
+                    // A cluster without an expected alert must have no fault at all. Otherwise, its alert might only be
+                    // late.
                     assertThat(fleet.query("rollcall_health_fault_seconds" + selector + "} == 0", "namespace"))
                             .hasSize(it.alerts().isEmpty() ? 1 : 0);
                     fleet.assertShown(it.namespace(), it.health(), it.ready(), it.expected(), it.issue());

@@ -38,7 +38,8 @@ class HostEventsIT {
                 "runuser -u etcd -- prlimit --pid $main --nproc=1:; sleep 8",
                 "runuser -u etcd -- prlimit --pid $main --nproc=4096:"),
         SYSTEMD_UPDATE("systemctl daemon-reexec; systemctl restart systemd-journald"),
-        // Unlike a restart, a stop closes the services' streams. It comes last, since it hides later log lines.
+        // Stopping journald, unlike restarting it, closes the services' output. This event comes last, because later
+        // log lines are lost.
         CLOSED_LOG("systemctl stop 'systemd-journald*'; systemctl start systemd-journald");
 
         final String begin;

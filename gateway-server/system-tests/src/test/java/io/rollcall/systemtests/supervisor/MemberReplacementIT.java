@@ -33,7 +33,7 @@ class MemberReplacementIT {
     private ServerCluster cluster;
 
     private void form(StockServer server) throws Exception {
-        // Galera's list names only existing members, because a recovery waits for all of them.
+        // Allow a fourth ID for a replacement, except in Galera, whose recovery would wait for that absent member.
         cluster = SHARED.formed(server, Map.of("MEMBERS", server == StockServer.GALERA ? "1,2,3" : "1,2,3,4"));
     }
 

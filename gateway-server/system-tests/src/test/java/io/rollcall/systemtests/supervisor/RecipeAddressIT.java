@@ -109,7 +109,10 @@ class RecipeAddressIT {
         assertReplication();
     }
 
-    /** All recipes share these checks, which {@link RecipeFunctionsIT} and {@link RecipeSettingsIT} test. */
+    /**
+     * Uses only etcd, because all recipes share these checks. See also {@link RecipeFunctionsIT} and
+     * {@link RecipeSettingsIT}.
+     */
     @Test
     void anUnreachableAddress_stopsTheService_untilItIsCorrected() throws Exception {
         create(StockServer.ETCD);

@@ -116,7 +116,10 @@ class RecipeFunctionsIT {
                 .matches(expected);
     }
 
-    /** Prints whether the client port and the peer port require a certificate, and the client port's own. */
+    /**
+     * The output shows whether the client port and the peer port require a certificate, and the client port's
+     * certificate.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ''                                                     | true true tls/server.pem

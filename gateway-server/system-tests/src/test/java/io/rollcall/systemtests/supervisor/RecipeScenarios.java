@@ -79,7 +79,7 @@ abstract class RecipeScenarios {
         assertThat(cluster.acknowledged).hasSizeGreaterThan(earlier);
     }
 
-    /** Prints the times, for a comparison with another build. */
+    /** Also prints how long each unlisting takes, so that builds can be compared. */
     @Test
     @Order(3)
     @Tag("long")
@@ -124,7 +124,8 @@ abstract class RecipeScenarios {
         cluster.assertOneCluster("all were killed without the gateway");
 
         cluster.startGateway();
-        // The gateway lists the nodes from its store even before they have reconnected.
+        // Wait for the nodes to reconnect. Until then, the gateway lists them as ready merely because its store says
+        // so.
         cluster.machines.forEach(machine -> machine.awaitLog("reconnected to the gateway"));
         cluster.assertReady("the gateway's return");
     }

@@ -269,7 +269,8 @@ class RunCommandIT {
         try (GatewayClient outsider = clientOf(2)) {
             listAsReadyMember(outsider, claim);
 
-            // Requests are answered in the order of the IDs, so the outsider's turn would come first.
+            // Requests for the CA are answered in ID order. Once node 3 has the CA, node 2's request has been
+            // considered.
             member(3, "--members=1,3").awaitLog("received the cluster's CA").awaitReady();
         }
 

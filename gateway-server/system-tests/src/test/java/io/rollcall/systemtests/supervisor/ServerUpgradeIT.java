@@ -100,7 +100,8 @@ class ServerUpgradeIT {
 
     private static void assertPositionsAfterACrash(ServerCluster cluster, DisasterGuide runbook) throws Exception {
         cluster.machine(1).kill();
-        // A crash can hide the last write from etcd's position, because the log records a commit with the next write.
+        // Write twice. etcd logs a commit only with the next write, so after a crash, its position can omit the last
+        // one.
         cluster.write(cluster.machine(2));
         cluster.write(cluster.machine(2));
         cluster.killAll();

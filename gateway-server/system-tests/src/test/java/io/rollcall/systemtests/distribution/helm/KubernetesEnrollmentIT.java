@@ -122,7 +122,10 @@ class KubernetesEnrollmentIT {
         assertThat(counter.acknowledged()).hasSizeGreaterThan(before);
     }
 
-    /** The quota is reloadable, so without the check, the upgrade would succeed and restart no pod. */
+    /**
+     * Tests the chart's check before upgrades. A change of a quota restarts no pod, so without the check, an upgrade
+     * with an invalid quota would succeed unnoticed.
+     */
     private void assertThatAnInvalidSettingIsRefused() throws Exception {
         String upgrade = "helm upgrade rollcall ./chart -n rollcall -f values.yaml --set config.quota-metadata=";
         JsonNode before = cluster.get("rollcall", "configmap/rollcall");

@@ -289,7 +289,7 @@ class KubernetesGuideIT {
             assertThat(cluster.get("rollcall", "configmap/rollcall").get("data"))
                     .isEqualTo(current);
         }
-        // The refused rollback blocks upgrades until the guide's command has cleared it.
+        // After a refused rollback, Helm blocks upgrades. Run the guide's command that unblocks them, and then upgrade.
         follow(Guide.ENROLLMENT, "Upgrade", 1);
         follow(Guide.ENROLLMENT, "Upgrade", 0);
     }
