@@ -34,9 +34,12 @@ import org.jspecify.annotations.Nullable;
  * The health of a cluster and the states of its nodes, in one snapshot of a namespace (H1). The console, the command
  * line, the APIs and the metrics all show this result. Immutable.
  *
- * <p>The <em>members</em> are the leader-eligible nodes, including the missing ones that have a disk. Other nodes are
- * counted too, but decide whether the cluster is down only if it has no members. Where the rules differ between
- * clusters, they depend on the {@link ClusterKind}.
+ * <p>The <em>members</em> are the leader-eligible nodes. A member with a disk that has stopped or failed is
+ * <em>missing</em>: the cluster still expects it, even after it has left the node list. Nodes that are not
+ * leader-eligible, such as listed services, appear in the counts. They decide whether the cluster is down only in a
+ * namespace without members.
+ *
+ * <p>Some rules differ between clusters, and depend on the {@link ClusterKind}.
  */
 public final class ClusterHealth {
 
@@ -52,7 +55,7 @@ public final class ClusterHealth {
 
     private final Multiset<NodeState> counts = EnumMultiset.create(NodeState.class);
 
-    /** The awaited nodes that are leader-eligible. */
+    /** The leader-eligible nodes among {@link #awaited}. */
     private final List<NodeHealth> awaitedEligible = new ArrayList<>();
 
     /** The latest crash of each node that has started again, but has not run stably yet. By node ID. */
@@ -63,10 +66,16 @@ public final class ClusterHealth {
     private final Optional<Instant> since;
     private final Software software;
 
-    /** The end of a restart loop, or of the wait for an ephemeral node, changes the result at this time. */
+    /**
+     * The time at which this result becomes outdated even if the namespace does not change, because a restart loop ends
+     * or a silent ephemeral node is no longer expected.
+     */
     private Instant validUntil = Instant.MAX;
 
-    /** The reference is soft, so that a result which nobody requests again does not keep an old snapshot in memory. */
+    /**
+     * Caches the latest result for a namespace. A result refers to a whole snapshot, so the reference is soft: if
+     * nobody requests the health again, the garbage collector can free that snapshot.
+     */
     private static final class LastResult {
         private volatile SoftReference<@Nullable ClusterHealth> result = new SoftReference<>(null);
     }
@@ -89,7 +98,11 @@ public final class ClusterHealth {
         return result;
     }
 
-    /** Returns whether a gateway can know any cluster's health (H3). No node fails while the store is unwritable (T4). */
+    /**
+     * Returns whether this gateway can know the health of any cluster (H3). It cannot if its state may be outdated. It
+     * also cannot while the store is unwritable, because no lease expires then (T4), and a crashed node would still
+     * look ready.
+     */
     public static boolean isKnownAt(Registry registry) {
         return registry.freshness().age().isZero() && registry.storeHealth().isWritable();
     }
@@ -99,7 +112,11 @@ public final class ClusterHealth {
         this(state, isCurrent, node -> Machine.UNKNOWN, now);
     }
 
-    /** Scans the nodes and the ended sessions. The health is unknown unless the snapshot {@code isCurrent}. */
+    /**
+     * Computes the health by scanning all nodes and ended sessions.
+     *
+     * @param isCurrent whether the snapshot is known to be up to date. If it is not, the health is unknown.
+     */
     public ClusterHealth(NamespaceState state, boolean isCurrent, IntFunction<Machine> machines, Instant now) {
         this.state = state;
         this.isCurrent = isCurrent;
@@ -122,7 +139,11 @@ public final class ClusterHealth {
         since = isCurrent && expected() > 0 ? faultTimes().min(Comparator.naturalOrder()) : Optional.empty();
     }
 
-    /** Adds the members with a disk that hold no lease. Returns when the last member left permanently. */
+    /**
+     * Adds the missing members, which have a disk but hold no lease.
+     *
+     * @return the latest time at which a member left the cluster permanently, or {@link Instant#MIN} if none has
+     */
     private Instant addMissingMembers() {
         Instant lastRetirement = Instant.MIN;
         for (NodeId id : state.endedSessions().byNode().keySet()) {
@@ -130,7 +151,7 @@ public final class ClusterHealth {
             if (departure == null) {
                 continue;
             }
-            // A listed service with a member's credentials does not take that member's place.
+            // A service that registers with a member's credentials has the same ID, but the member is still missing.
             boolean hasReturned = state.live(id)
                     .filter(node -> node.role().isLeaderEligible())
                     .isPresent();
@@ -143,7 +164,10 @@ public final class ClusterHealth {
         return lastRetirement;
     }
 
-    /** The members decide what the cluster is, even if all are missing. A new node or a service must not change that. */
+    /**
+     * Returns the software of a ready member, or else of a missing member, or else of any listed node. This order keeps
+     * a new node or a service from changing the cluster's kind while all members are missing.
+     */
     private Software findSoftware() {
         Optional<Software> ofMissingMember = awaitedEligible.stream()
                 .min(Comparator.comparing(NodeHealth::id))
@@ -181,7 +205,10 @@ public final class ClusterHealth {
         }
     }
 
-    /** A node that is ready between its crashes would otherwise look healthy at almost every scrape. */
+    /**
+     * Notes a node that keeps crashing. Such a node may be ready between its crashes, so its present state alone would
+     * make the cluster look healthy most of the time.
+     */
     private void addRestartLoop(Node node, Instant now) {
         Optional<Departure> last = state.endedSessions().departureOf(node.id());
         last.flatMap(departure -> departure.restartLoopEnd(node))
@@ -192,7 +219,10 @@ public final class ClusterHealth {
                 });
     }
 
-    /** A member with a disk registers as joining whenever it restarts. */
+    /**
+     * Returns whether the node is a member, or was a member with a disk in its last session. The current role is not
+     * enough, because a member with a disk registers as joining whenever it restarts.
+     */
     private boolean hasBeenMember(NodeId id) {
         return state.node(id).filter(node -> node.role().isMember()).isPresent()
                 || state.endedSessions()
@@ -207,7 +237,10 @@ public final class ClusterHealth {
         return node;
     }
 
-    /** A job that lost some workers, and whose other workers have left since, has finished rather than failed. */
+    /**
+     * Returns whether all awaited members had already gone silent when the last member left. This happens when a job
+     * loses some workers, and the remaining ones complete it. That job has finished, and is not down.
+     */
     private boolean hasFinishedAt(Instant lastRetirement) {
         return awaitedEligible.stream().allMatch(node -> wasSilentAt(node, lastRetirement));
     }
@@ -243,12 +276,19 @@ public final class ClusterHealth {
         return times.build();
     }
 
-    /** Returns whether ready members have lost their leader. A cluster that reports no terms may not need one. */
+    /**
+     * Returns whether the cluster has ready members but no leader. This is false for a cluster that has never reported
+     * a term, because such a cluster may not need a leader.
+     */
     public boolean isLeaderMissing() {
         return readyMembers > 0 && state.leader().term() > 0 && state.leader().leader() == null && !isBetweenRounds();
     }
 
-    /** A torchrun job has no leader while its agents gather or finish, and inherits the term of the previous job. */
+    /**
+     * Returns whether this is a torchrun job whose agents are gathering for a round or are finishing. The job has no
+     * leader at those times, which is normal. The term alone would suggest a lost leader, because a new job inherits
+     * the term of the previous one.
+     */
     private boolean isBetweenRounds() {
         return kind() == ClusterKind.TORCHRUN
                 && readyMembers > 0
@@ -256,8 +296,11 @@ public final class ClusterHealth {
     }
 
     /**
-     * A supervised server without a quorum fails its check. Other Raft members stay ready, so only the leader shows
-     * their quorum. A majority may be replacing a leader that has stopped, or its leader may only have lost the gateway.
+     * Returns whether a cluster with an embedded Raft library appears to have lost its quorum. Its members stay ready
+     * without a quorum, unlike supervised servers, so the lack of an active leader is the only sign.
+     *
+     * <p>That sign is ignored if a majority is ready, and the last leader is not ready or some member is silent. The
+     * majority may then be electing a new leader, or may have a leader that has only lost the gateway.
      */
     private boolean isRaftGroupWithoutLeader() {
         boolean isElectedAway = awaitedMembers()
@@ -272,7 +315,7 @@ public final class ClusterHealth {
                         .isEmpty();
     }
 
-    /** Returns whether at least half of the members are absent. */
+    /** Returns whether at least half of the members have stopped, failed or gone silent. */
     boolean lacksMajority() {
         long absent = awaitedMembers().filter(node -> node.reason().isAbsence()).count();
         return 2 * absent >= awaitedMembers().count() + readyMembers;
@@ -299,8 +342,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns when the oldest present fault began, or empty unless the cluster is down or degraded. During a rolling
-     * restart, the time advances with each member.
+     * Returns when the oldest present fault began, or empty unless the cluster is down or degraded. A fault that has
+     * ended no longer counts, so during a rolling restart, the result moves forward with each restarted member.
      */
     public Optional<Instant> since() {
         return since;
@@ -369,8 +412,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the sorted IDs of the running and the missing members that have a disk. Includes the members that a reset
-     * has stopped, because their records no longer show who has a disk.
+     * Returns the sorted IDs of the running and the missing members that have a disk. The result also includes every
+     * member that a reset has stopped, because the registry no longer knows whether such a member has a disk.
      */
     public List<Integer> membersWithDisks() {
         Bootstrap bootstrap = state.bootstrap();
@@ -395,7 +438,10 @@ public final class ClusterHealth {
         return awaited.stream();
     }
 
-    /** Returns the latest crash of each node in a restart loop, by node ID. A joining node has its own reason. */
+    /**
+     * Returns the latest crash of each node in a restart loop, by node ID. Omits the nodes that are joining right now,
+     * because {@link NodeHealth#reason} already describes their problem.
+     */
     SortedMap<Integer, Departure> restartLoops() {
         return restartLoops;
     }

@@ -26,9 +26,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Explains why a cluster is not healthy, with one issue per cause. What follows from another cause is omitted: a
- * member that is unready because the others have crashed has no issue of its own. A healthy cluster can have a warning
- * about {@link DuplicateAddresses}.
+ * Explains why a cluster is not healthy, with one issue per cause. A problem that only follows from another one is
+ * omitted. For example, if a member is unready because the other members have crashed, only the crashes are reported.
+ *
+ * <p>Even a healthy cluster can have one issue, which is the warning about {@link DuplicateAddresses}.
  *
  * @param lastSeen returns the time of a node's last heartbeat
  */
@@ -39,12 +40,17 @@ public record ClusterIssues(
         Function<Node, Instant> lastSeen,
         Instant now) {
 
-    /** How long a node may take for a normal step of joining before that is an issue. */
+    /** A node that stays in a normal step of joining for longer than this is reported as an issue. */
     private static final Duration SLOW_JOIN = Duration.ofMinutes(5);
 
     private static final Duration SLOW_ELECTION = Duration.ofMinutes(1);
 
-    /** @param explained the IDs of the nodes for whose absence the caller knows a more specific cause */
+    /**
+     * Returns the cluster's issues.
+     *
+     * @param explained the IDs of the nodes whose absence the caller already explains with a more specific issue. They
+     *     are omitted, unless they have reported a failure themselves.
+     */
     public List<Issue> find(Set<Integer> explained) {
         Map<Reason, List<NodeHealth>> byReason = cluster.awaited()
                 .filter(node -> node.reason() == Reason.SERVER_FAILED || !explained.contains(node.id()))
@@ -62,7 +68,9 @@ public record ClusterIssues(
             byReason.keySet().removeAll(Set.of(Reason.NO_HEARTBEATS, Reason.NO_READY_MEMBER));
         }
         if (isMemberAbsent && cluster.health() == Health.DOWN) {
-            // A stopped cluster may wait for any one member, but a running one needs only a majority.
+            // The cluster is down and a member is absent, which usually explains why the other nodes cannot start or
+            // join. Their issues are therefore omitted. The exception is a running member that cannot serve although a
+            // majority is present, because the absent member does not explain that.
             byReason.keySet()
                     .removeIf(reason -> !reason.isAbsence() && (lacksMajority || reason != Reason.CANNOT_SERVE));
         }
@@ -158,13 +166,17 @@ public record ClusterIssues(
                 : advice.forMissingNode();
     }
 
-    /** Describes nodes without a disk that wait for a bootstrap node or for members that are suspected or gone (B4). */
+    /**
+     * Returns one issue for joining nodes that have no cluster to join, because the bootstrap node or all members are
+     * suspected or gone (B4). Returns empty if there are no such nodes, or if the cluster has disks.
+     */
     private Optional<Issue> ofWaitForEpoch(Map<Reason, List<NodeHealth>> byReason) {
         NamespaceState state = cluster.state();
         boolean isCreatorSilent = state.joiningBootstrapNode()
                 .filter(node -> node.status() == NodeStatus.SUSPECTED)
                 .isPresent();
-        // Waiting for another run is normal. It needs an explanation only if that run has no member left.
+        // It is normal for a node to wait until another run has ended. The wait is an issue only if that run has no
+        // member left, and its epoch still has not ended.
         List<NodeHealth> waiting = byReason.getOrDefault(
                 isCreatorSilent ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER,
                 state.isClusterGone() ? cluster.waitingForAnotherRun() : List.of());
@@ -196,7 +208,11 @@ public record ClusterIssues(
         return "if the cluster keeps its state only in memory, run " + EpochWait.policyCommand(namespace);
     }
 
-    /** Under the policy once, a node without a disk that is restarted after the last member waits indefinitely (B4). */
+    /**
+     * Returns a warning to append to the advice to restart a failed node, or an empty string. Under the policy once, a
+     * cluster without disks is not bootstrapped again after its last member has left (B4). A restarted node would then
+     * wait indefinitely.
+     */
     private String warningAboutRestart() {
         boolean wouldWait = !cluster.state().bootstrap().hasDisks()
                 && EpochWait.in(cluster.state(), policy)
@@ -205,7 +221,7 @@ public record ClusterIssues(
         return wouldWait ? "; no member is left, so a restarted node will wait for one; " + allowNewCluster() : "";
     }
 
-    /** States when the wait ends without an operator. */
+    /** Describes when the wait will end if no operator intervenes. */
     private String outlook(EpochWait wait, NodeHealth longestWaiting) {
         Node holder = wait.leaseHolder();
         if (holder != null) {
@@ -215,7 +231,8 @@ public record ClusterIssues(
         if (wait.kind() != EpochWait.Kind.PROBE) {
             return "the wait ends when a member that has the cluster's data returns";
         }
-        // This is a lower bound, because only the node knows whether its connection has been interrupted.
+        // The node must stay connected for a whole node timeout before it can start a cluster. Only the node knows
+        // whether its connection was interrupted, so the time since its registration gives just a lower bound.
         Node node = cluster.state().node(NodeId.of(longestWaiting.id())).orElseThrow();
         long left = secondsLeft(node, node.joinedAt());
         return "a new cluster starts " + (left > 0 ? "in " + left + " s at the earliest, and " : "")

@@ -13,8 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds active nodes that advertise the same host and port, as containers on different Docker hosts do. The gateway
- * cannot refuse such a registration, because a new node may get the address of one whose crash is not yet known.
+ * Finds active nodes that advertise the same host and port. This happens, for example, when containers on different
+ * Docker hosts advertise their internal addresses.
+ *
+ * <p>The gateway only warns, because it cannot refuse such a registration: a new node may legitimately get the address
+ * of a crashed node that is still listed as active.
  */
 public final class DuplicateAddresses {
     public static final String CAUSE = "duplicate_address";

@@ -15,8 +15,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides when a cluster stops expecting a silent ephemeral node, such as a spot machine that was taken away (H4). This
- * affects only the health. The node stays listed, and its silence still proves nothing to a bootstrap (B4, E6).
+ * Decides when a cluster stops expecting an ephemeral node that has gone silent, such as a spot machine that its
+ * provider has reclaimed (H4).
+ *
+ * <p>The decision affects only the cluster's health. The node stays listed, and it still counts as possibly running
+ * when the gateway decides whether to allow another bootstrap (B4) or to reuse the node's ID (E6).
  */
 final class EphemeralNodes {
     private static final Duration EXPECTED_FOR = Duration.ofMinutes(2);
@@ -38,7 +41,9 @@ final class EphemeralNodes {
         this.machines = machines;
     }
 
-    /** Returns the time from which a listed node is no longer expected in this state, or {@link Instant#MAX}. */
+    /**
+     * Returns the time at which the cluster stops expecting a listed node, or {@link Instant#MAX} if it keeps doing so.
+     */
     Instant expectedUntil(NodeHealth health) {
         if (health.reason() != NodeHealth.Reason.NO_HEARTBEATS
                 || !machines.apply(health.id()).isEphemeral()) {
@@ -51,8 +56,9 @@ final class EphemeralNodes {
     }
 
     /**
-     * Members that could not elect a leader by the deadline may have lost their quorum with the node. If the leader is
-     * lost only after the deadline, that has another cause, and the node is not expected again.
+     * Returns whether the cluster has had no leader since before the deadline. If so, it may have lost its quorum
+     * together with the silent node, which therefore stays expected. A leader that is lost only after the deadline has
+     * some other cause, and does not make the node expected again.
      */
     private boolean isLeaderlessSince(Instant deadline) {
         return state.leader().term() > 0

@@ -6,11 +6,14 @@ import java.util.Locale;
 public enum Health {
     /** The cluster should be running, but cannot serve. */
     DOWN,
-    /** The cluster serves, but a node or the leader is missing, or two nodes claim to lead. */
+    /** The cluster serves, but a node or the leader is missing, a node keeps crashing, or two nodes claim to lead. */
     DEGRADED,
     /** This gateway's state may be outdated, so it reports none of the other values (H3). */
     UNKNOWN,
-    /** No node has failed, but some are joining for the first time. */
+    /**
+     * No node has failed, but some are joining for the first time, the next run is about to start, or a torchrun job is
+     * between rounds.
+     */
     FORMING,
     /** Every expected node is ready. */
     HEALTHY,

@@ -6,15 +6,18 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * One cause that needs an administrator's attention. The texts are clauses without a final period.
+ * One problem that needs an administrator's attention, with the advice for it. Each text is a clause without a final
+ * period.
  *
- * @param cause a code: a node's {@linkplain NodeHealth.Reason#code reason}, an alarm's type, or another fixed word
+ * @param cause a fixed code for the problem, such as a node's {@linkplain NodeHealth.Reason#code reason} or an alarm's
+ *     type
  * @param since the time at which the issue began
  * @param consequence how the issue affects the cluster or the gateway
  * @param remedy the next step, which destroys nothing
  * @param lastResort what to do if the remedy cannot work, and what that destroys; or empty
  * @param nodes the IDs of the first few affected nodes
- * @param message the first node's own text, or empty. Show it only as a quotation from that node
+ * @param message the explanation that the first affected node has sent, or empty. A node can send any text, so show it
+ *     only as a quotation from that node.
  */
 public record Issue(
         Severity severity,
@@ -49,7 +52,7 @@ public record Issue(
                 : "nodes " + Joiner.on(", ").join(ids.subList(0, last)) + " and " + ids.get(last);
     }
 
-    /** Returns a copy in which the gateway's own description is rewritten. */
+    /** Returns a copy in which the function has been applied to the summary, the consequence and the remedy. */
     public Issue withText(UnaryOperator<String> rewrite) {
         return new Issue(
                 severity,

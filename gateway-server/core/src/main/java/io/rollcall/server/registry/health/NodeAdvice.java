@@ -6,14 +6,19 @@ import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.health.NodeHealth.Reason;
 
 /**
- * What to do about nodes that are not ready. The advice depends on the kind of the cluster, and on where the first
- * affected node runs. Each text is a clause without a final period, and each command in it is complete.
+ * Produces the advice for nodes that are not ready. The advice depends on the kind of the cluster, and on where the
+ * first affected node runs, for example in a pod. Each text is a clause without a final period, and names commands
+ * together with their arguments.
  *
  * @param node the ID of the first affected node, which the commands name
  */
 record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine machine) {
 
-    /** Returns the next step. Restarting members that have only lost the gateway would destroy an in-memory cluster. */
+    /**
+     * Returns the operator's next step, which must not destroy anything. For example, it advises starting a silent node
+     * only if that node has stopped. Silent members may only have lost the gateway, and restarting them would destroy
+     * an in-memory cluster.
+     */
     String remedy(Reason reason) {
         return switch (reason) {
             case SERVER_FAILED ->
@@ -42,7 +47,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
         };
     }
 
-    /** Returns the next step for a node that is ready between its crashes. */
+    /** Returns the next step for a node that keeps crashing, but is ready in between. */
     String forRestartLoop() {
         return readLog() + ", to find out why the process exits or is killed, for example for lack of memory;"
                 + " if it keeps running, check its connection to the gateway";

@@ -17,7 +17,8 @@ import java.util.Optional;
  *
  * @param since the wall-clock time since which the node has not been ready. It has no meaning for a ready node
  * @param address the node's last address
- * @param message the node's own, bounded explanation, or empty. Show it only as a quotation
+ * @param message the explanation that the node has sent, limited in length, or empty. A node can send any text, so show
+ *     it only as a quotation.
  */
 public record NodeHealth(int id, NodeState state, Reason reason, Instant since, String address, String message) {
 
@@ -48,7 +49,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             return code().replace('_', ' ');
         }
 
-        /** Returns whether the reason is more than a normal step of joining. */
+        /** Returns whether the reason is a fault, as opposed to a normal step of joining. */
         boolean isFault() {
             return compareTo(SERVER_FAILED) >= 0;
         }
@@ -116,11 +117,14 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             reason = Reason.CANNOT_SERVE;
         } else if (unresolved.isEmpty()
                 || (step.awaitsOtherNodes() && !namespace.bootstrap().hasDisks())) {
-            reason = step; // Another restart would not end such a wait, so it matters more than an earlier crash.
+            // The wait for other nodes is reported even after a crash, because restarting the node would not end it.
+            reason = step;
         } else if (message.isEmpty()
                 && unresolved.get().kind() == Departure.Kind.FAILED
                 && unresolved.get().isFailureBefore(node)) {
-            reason = Reason.SERVER_FAILED; // The reason stays the same throughout a restart loop.
+            // A node that restarts after a failure keeps that failure as its reason until it is ready. The reason would
+            // otherwise alternate during a restart loop.
+            reason = Reason.SERVER_FAILED;
             message = unresolved.get().failure();
         } else {
             reason = Reason.REJOINING;
@@ -131,7 +135,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
                 node.id().value(), state, reason, since, node.details().address(), message);
     }
 
-    /** Returns what a node that joins for the first time is waiting for (B3, B4, B5, B10). */
+    /** Returns the step of joining that a node has reached, without regard to any earlier crash. */
     private static Reason stepOf(Node node, NamespaceState namespace, boolean hasReadyMember) {
         Bootstrap bootstrap = namespace.bootstrap();
         if (node.role().isJoining() && bootstrap.excludes(node)) {
