@@ -51,7 +51,10 @@ public record Bootstrap(
         return !isOpen();
     }
 
-    /** Returns whether the epoch belongs to another run than the node's. A service without a run serves every run. */
+    /**
+     * Returns whether the epoch belongs to a different run than the node does (B10). A node that is not leader-eligible
+     * and names no run is never excluded, because such a service is available to every run.
+     */
     public boolean excludes(Node node) {
         String nodesRun = node.details().run();
         return isInitiated()

@@ -12,8 +12,9 @@ import java.util.Optional;
  */
 record BootstrapDecision(Outcome outcome, Bootstrap after) {
     /**
-     * The highest epoch to which a claim can move a namespace. This leaves room for further epochs that are exact in
-     * JSON. Their members must be able to register, so the limit does not apply to the current epoch.
+     * The highest epoch that a namespace adopts from a node's {@code member_of_epoch}. JSON numbers are exact only up
+     * to 2^53, so this leaves room for later epochs. Those may exceed the limit, and a member of the current epoch can
+     * always register.
      */
     private static final long MAX_ADOPTED_EPOCH = 1L << 52;
 
@@ -40,7 +41,10 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         return decision;
     }
 
-    /** Refuses a named run where only a reset ends an epoch, because each further run would wait forever. */
+    /**
+     * Refuses a named run in a namespace whose epochs end only by a reset. Each run needs its own epoch, so the nodes
+     * of the next run would wait forever.
+     */
     private static void requireRepeatable(BootstrapPolicy policy, Bootstrap current) {
         if (current.hasDisks()) {
             throw Refusal.RUN_CONFLICT.because("run: this namespace has a cluster with disks, so no other run can"
@@ -52,12 +56,16 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         }
     }
 
-    /** A node of another run may only wait as a new, joining node. Any other node would enter the wrong cluster. */
+    /**
+     * Checks a node whose run is not that of the current epoch. Only a new, joining node without a disk can wait for
+     * the next epoch. Any other node is refused, because it would enter the other run's cluster.
+     */
     private static void requireAbleToWait(RegisterNode request, Bootstrap current) {
         String situation = "run: epoch " + current.epoch() + " belongs to " + current.describeRun();
         if (request.memberOfEpoch() != 0) {
-            // A registry that has lost its data may reuse an epoch's number. Until the new grant is confirmed, another
-            // member can still void it (B7).
+            // The node is a member, so its epoch has the same number as that of another run. This can happen after the
+            // registry has lost its data. While the other run's grant is unconfirmed, the node is accepted, because a
+            // returning member can still void that grant (B7).
             if (current.confirmed()) {
                 throw Refusal.EPOCH_ENDED.because(
                         situation + "; leave the old cluster, and then register as a new node");
@@ -77,7 +85,10 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         return mayBootstrapAgain ? grant(state.bootstrap().next(), session, request) : join(state.bootstrap());
     }
 
-    /** The new session may replace the last member, whether that member is live or has expired. */
+    /**
+     * Returns whether the cluster would be gone once this session is registered. The registration is tried on a draft,
+     * because the new session may itself replace the last live or expired member.
+     */
     private static boolean isClusterGoneAfter(RegisterNode request, Session session, NamespaceState state) {
         Draft trial = new Draft(state);
         trial.register(request.newNode(session, state.bootstrap().epoch()), request.now());
@@ -105,7 +116,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         if (holder.isEmpty() || replacesHolder) {
             return grant(current, session, request);
         }
-        // A second node confirms the grant only if the holder does not use the ready step (B3).
+        // If the holder of the grant uses the ready step, only its ready report confirms the grant. For any other
+        // holder, this registration of a second node confirms it (B3).
         return join(isHolderJoining ? current : current.asConfirmed());
     }
 

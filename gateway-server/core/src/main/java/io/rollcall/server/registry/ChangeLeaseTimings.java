@@ -4,7 +4,7 @@ import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Session;
 import java.util.Map;
 
-/** Stores new values of {@link Node#timing}, and returns the number of sessions that were still live. */
+/** Changes the {@link Node#timing} of the given sessions. The reply is the number of sessions that were still live. */
 public record ChangeLeaseTimings(Map<Session, LeaseTiming> timings) implements Command<Integer> {
 
     @Override

@@ -3,7 +3,8 @@ package io.rollcall.server.registry;
 import io.rollcall.server.registry.leader.LeaderRegister;
 
 /**
- * Clears a conflict without terms after one of its two nodes has stopped reporting itself as the leader (L5).
+ * Clears a leader conflict in a cluster without terms, after one of the two nodes has stopped reporting itself as the
+ * leader (L5).
  *
  * @param expected the leader state in which the conflict was found to be over. If it has changed, nothing happens.
  */

@@ -5,9 +5,11 @@ package io.rollcall.server.registry;
  * its operators. {@link Software#of} derives it. The names of the constants are stored.
  */
 public enum ClusterKind {
-    /** Servers under {@code rollcall run} that need a majority, such as etcd. Without it, their checks fail. */
+    /**
+     * Servers under {@code rollcall run} that need a majority, such as etcd. Without a majority, they become unready.
+     */
     SUPERVISED,
-    /** Supervised servers that start again from the most advanced member, even without a majority, such as Galera. */
+    /** Servers under {@code rollcall run} that restart from the member with the most recent data, such as Galera. */
     SELF_RECOVERING,
     /** Programs that embed a consensus library with a disk, such as Ratis. They stay ready without a majority. */
     EMBEDDED_RAFT,

@@ -15,7 +15,8 @@ public interface Command<R> {
      * reply. This method must be a pure function of the draft's state, with no I/O or clock access, so that it can
      * safely be run more than once.
      *
-     * @throws io.rollcall.server.base.error.RefusedException if the command is refused, in which case the draft is discarded
+     * @throws io.rollcall.server.base.error.RefusedException if the command is refused, in which case the draft is
+     *     discarded
      */
     R decide(Draft draft);
 
@@ -35,7 +36,10 @@ public interface Command<R> {
         return Map.of();
     }
 
-    /** Returns the {@link #parameters}, and any facts about the request that only the preceding state shows. */
+    /**
+     * Returns the {@link #parameters} for the audit log, together with any facts that are taken from the state before
+     * the command, such as whether a registration is a retry.
+     */
     default Map<String, Object> parametersIn(NamespaceState before) {
         return parameters();
     }

@@ -7,14 +7,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node's last session ended, as far as the cluster's health depends on it (H1). The record is part of the node's
- * latest {@link SessionEnd}, so it outlasts {@code failed-retention} and a restart of the gateway.
+ * Describes how a node's last session ended, so that the cluster's health can account for a node that is gone (H1). The
+ * record is stored in the node's latest {@link SessionEnd}. It therefore remains after the node has left the node list,
+ * and after a restart of the gateway.
  *
- * @param since the wall-clock time at which the node stopped serving, which a restart loop does not advance
+ * @param since the wall-clock time at which the node stopped serving. In a restart loop, this is the time of the first
+ *     crash.
  * @param endedAt the wall-clock time at which the session ended
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
  * @param failure the node's own text if the kind is {@code FAILED}, and otherwise empty
- * @param crashes how often the node has failed or stopped responding after it had become ready, since it last ran stably
+ * @param crashes the number of crashes since the node last ran stably. Only a crash after the node had become ready
+ *     counts.
  */
 public record Departure(
         Kind kind,
@@ -27,7 +30,7 @@ public record Departure(
         String failure,
         int crashes) {
 
-    /** If a node crashes again within this time after its start, its previous fault continues. */
+    /** A node has run stably once its session has lasted this long. An earlier crash continues the previous fault. */
     private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
 
     /** After this many crashes in a row, a node keeps its cluster degraded even while it is ready. */
@@ -53,7 +56,7 @@ public record Departure(
         }
     }
 
-    /** Returns the record for a session that ends now, or null if the cluster's health cannot depend on it. */
+    /** Returns the record for a session that ends now, or null if its end does not affect the cluster's health. */
     static @Nullable Departure of(NamespaceState state, Node node, Kind kind, String failure, Instant now) {
         Bootstrap bootstrap = state.bootstrap();
         boolean isMember = node.role().isMember() && node.epoch() == bootstrap.epoch();
@@ -70,7 +73,9 @@ public record Departure(
                         .isPresent();
         boolean hasDisk = kind != Kind.RETIRED && (isStillMissing || (mayHaveDisk && bootstrap.hasDisks()));
         if (!hasDisk && (kind == Kind.STOPPED || kind == Kind.RETIRED)) {
-            // A member that finishes after others have failed shows that those failures did not stop the cluster.
+            // A node without a disk normally needs no record when it leaves. The exception is a member that was serving
+            // while other nodes were suspected or failed. Its record shows that the cluster has finished, and was not
+            // stopped by those failures.
             boolean hasOutlivedOthers = isMember && isServing && state.failed() + state.suspected() > 0;
             return hasOutlivedOthers
                     ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", Software.UNKNOWN, "", 0)
@@ -91,9 +96,13 @@ public record Departure(
                 kind, bootstrap.epoch(), since, now, hasDisk, details.address(), software, failure, crashes);
     }
 
-    /** Returns the record for a session whose node continues with another one, or null if the health needs none. */
+    /**
+     * Returns the record for a session that ends because its node registers again or must do so, or null if that does
+     * not affect the cluster's health.
+     */
     static @Nullable Departure ofInterruption(NamespaceState state, Node node, SessionEnd.Reason reason, Instant now) {
-        // A client replaces its own session in a new epoch (B5). In the same epoch, its process was probably killed.
+        // A running client replaces its own session only when the epoch has changed (B5). A replacement within the same
+        // epoch therefore means that the previous process was probably killed.
         if (reason == SessionEnd.Reason.REPLACED
                 && node.epoch() == state.bootstrap().epoch()) {
             return of(state, node, Kind.SILENT, "", now);
@@ -102,7 +111,8 @@ public record Departure(
         if (stop != null && stop.hasDisk) {
             return stop;
         }
-        // A node that has waited for the next epoch is still recovering from its crash.
+        // If the node crashed earlier and has only been waiting for the next epoch since then, it has not recovered
+        // yet. Keep the record of that crash.
         return state.endedSessions()
                 .departureOf(node.id())
                 .filter(last -> node.role().isJoining() && !last.hasDisk && last.isFailureBefore(node))
@@ -122,14 +132,18 @@ public record Departure(
     }
 
     /**
-     * Returns whether the cluster waits for this node until it is a member again, or an operator retires it. A reset
-     * may be a mistake, so the members that it has stopped are missing until another cluster begins to form.
+     * Returns whether the node is a missing member, which the cluster expects until it returns or is retired. That
+     * applies to a member of the current epoch that has a disk. It also applies to a member that a reset has stopped,
+     * until another cluster begins to form, because the reset may have been a mistake.
      */
     public boolean isMissingFrom(Bootstrap bootstrap) {
         return (hasDisk || (kind == Kind.RESET && bootstrap.isOpen())) && epoch == bootstrap.epoch();
     }
 
-    /** Returns whether the node's session is the restart after this crash, rather than a later use of its ID. */
+    /**
+     * Returns whether this record describes a crash, and the given session is the restart after it. A session that
+     * begins much later is treated as an unrelated use of the same node ID.
+     */
     public boolean isFailureBefore(Node node) {
         return kind.isCrash()
                 && (!hasDisk || epoch == node.epoch())
@@ -137,8 +151,9 @@ public record Departure(
     }
 
     /**
-     * Returns until when the node's present session counts as part of a restart loop, or empty if there is no loop. The
-     * session must last twice the average time between the crashes, so that a short burst is soon forgotten.
+     * Returns the time at which the node's restart loop is over if it keeps running, or empty if it is in no loop. The
+     * node must run for twice the average time between its crashes, up to {@link #MIN_STABLE_RUN}. A quick
+     * series of crashes is therefore soon forgotten.
      */
     public Optional<Instant> restartLoopEnd(Node node) {
         if (crashes < CRASHES_PER_RESTART_LOOP || !isFailureBefore(node)) {

@@ -77,7 +77,10 @@ public final class Draft {
         drop(node, end(node, SessionEnd.Reason.REMOVED, false, Departure.of(state, node, kind, "", now)), now);
     }
 
-    /** Removes and retires a live node that has lost its access, which does not prove that it has stopped (B4). */
+    /**
+     * Removes and retires a live node whose access was revoked. Its process may still be running, so a member is
+     * recorded like an expired one, and must be probed before its epoch can end (B4).
+     */
     void lockOut(Node node, Instant now) {
         drop(node, end(node, SessionEnd.Reason.REVOKED, true, null), now);
     }
@@ -92,7 +95,10 @@ public final class Draft {
         markFailed(node, end(node, SessionEnd.Reason.EXPIRED, true, departure), now);
     }
 
-    /** Marks a live node as failed at its own request. Its server has stopped, so no node has to probe it (B4). */
+    /**
+     * Marks a live node as failed at its own request. Unlike an expired member, the node is known to have stopped, so
+     * waiting nodes do not have to probe it before they start the next epoch (B4).
+     */
     void fail(Node node, String failure, Instant now) {
         Departure departure = Departure.of(state, node, Departure.Kind.FAILED, failure, now);
         markFailed(node, end(node, SessionEnd.Reason.REMOVED, false, departure), now);
@@ -115,8 +121,9 @@ public final class Draft {
     }
 
     /**
-     * Records that a member is missing from the epoch that a recovery opens (H1). A live session ends now, because its
-     * later end would belong to an earlier epoch, and leave no such record.
+     * Records a member as missing from the epoch that a recovery opens, so that the cluster keeps expecting it (H1). If
+     * the member still has a session, that session ends now. If it ended later, it would belong to a past epoch, and
+     * would not be recorded as missing.
      */
     void expectIn(long epoch, NodeId member, Instant now) {
         Node node = state.live(member).orElse(null);
@@ -129,7 +136,10 @@ public final class Draft {
         }
     }
 
-    /** Changes the record of a node that holds no lease. Watchers see a removal, even if the node was not listed. */
+    /**
+     * Replaces the {@link Departure} of a node that holds no lease. The change is logged as a removal of the node, so
+     * watchers see a removal even if the node was no longer listed.
+     */
     private void replaceDeparture(NodeId id, @Nullable Departure departure) {
         SessionEnd last = state.endedSessions().of(id).get(0);
         drop(id, Optional.of(last.with(departure)));
@@ -158,11 +168,12 @@ public final class Draft {
     }
 
     /**
-     * Prepares a change of the epoch. Other clients notice the higher epoch and register again (B5), but a legacy
-     * client does so only after its session has ended.
+     * Ends the sessions of the leader-eligible legacy clients, because the epoch is about to change. Other clients
+     * notice the higher epoch and register again (B5), but a legacy client does so only after its session has ended.
      *
-     * <p>Call this method before the command's other changes. A large command is split into several commits at node
-     * changes, and the new epoch must be in the same commit as the node change that causes it.
+     * <p>Call this method before the command's other changes. A large command is split into several commits, each of
+     * which starts at a node change. If these removals came later, they could separate the new epoch from the node
+     * change that causes it.
      */
     void removeLegacyNodes(Instant now) {
         List<Node> legacyNodes = state.liveNodes()

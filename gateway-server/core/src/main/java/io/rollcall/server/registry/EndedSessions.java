@@ -63,7 +63,7 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
                 : Optional.ofNullable(newestFirst.get(0).departure());
     }
 
-    /** Returns the record that the node's latest ended session has left, even if the node has returned since. */
+    /** Returns how the node's last session ended, if that matters for the health. The node may have returned since. */
     public Optional<Departure> departureOf(NodeId node) {
         return latestDeparture(of(node));
     }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What prevents a joining node from starting the next epoch (B3, B4).
+ * The reason why a joining node must wait before it can start the next epoch (B3, B4).
  *
  * @param waitingFor completes the sentence "The node is waiting for"
  * @param leaseHolder the node whose lease must end first, or null unless the kind is {@code LEASE}
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record EpochWait(
         Kind kind, String waitingFor, @Nullable Node leaseHolder, List<ExpiredMember> toProbe) {
 
-    /** Bounds the size of a response and the duration of a probe. */
+    /** The maximum number of members to probe, which bounds the size of a response and the duration of the probes. */
     static final int MAX_PROBED = 1_024;
 
     public enum Kind {
@@ -30,7 +30,7 @@ public record EpochWait(
         LEASE,
         /** The waiting node must stay connected for a node timeout, and then find no expired member running. */
         PROBE,
-        /** No request can end the epoch. */
+        /** A waiting node cannot end the epoch, however long it waits. An operator can reset the cluster. */
         RESET,
         /** Like {@code RESET}, but no member is expected to return, so there is nothing to recover. */
         RETIRED
@@ -45,7 +45,7 @@ public record EpochWait(
                     .or(() -> Optional.of(forReset("a node to bootstrap the cluster")));
         }
         Optional<Node> member = state.liveMembers()
-                .max(Comparator.comparing(Node::revision)); // The last one to be suspected usually expires last.
+                .max(Comparator.comparing(Node::revision)); // The member that was suspected last usually expires last.
         if (policy == BootstrapPolicy.ONCE || bootstrap.hasDisks()) {
             Kind kind = haveAllMembersRetired(state) ? Kind.RETIRED : Kind.RESET;
             String example = member.map(Node::session)
@@ -63,11 +63,15 @@ public record EpochWait(
                 .or(() -> forExpired(state));
     }
 
-    /** A member with a disk is expected until it is retired (H1). One without a disk retires by leaving. */
+    /**
+     * Returns whether every member has left permanently. A member with a disk must have been retired (H1). For a member
+     * without a disk, it is enough to have deregistered.
+     */
     private static boolean haveAllMembersRetired(NamespaceState state) {
         Bootstrap bootstrap = state.bootstrap();
         Session creator = bootstrap.bootstrapNode();
-        // After an adoption (B7), or at the start of a recovery (S4), the registry may not know the members yet.
+        // A registry that has just adopted the cluster (B7) or opened a recovery (S4) may not know the members yet. It
+        // must not conclude that they have all left.
         if (!state.isClusterGone() || creator == null || !state.hasEverBeenMember(creator.node())) {
             return false;
         }
@@ -80,11 +84,14 @@ public record EpochWait(
 
     private static Optional<EpochWait> forExpired(NamespaceState state) {
         List<ExpiredMember> expired = expiredMembers(state);
-        // A registry that has adopted the cluster does not know the members that have not returned yet (B7).
+        // Without expired members, there is normally nothing to wait for. The exception is an adopted cluster (B7),
+        // which has no bootstrap node. It may have members that this registry has never seen.
         if (expired.isEmpty() && state.bootstrap().bootstrapNode() != null) {
             return Optional.empty();
         }
-        // A suspected node may have stopped before the member began to use the address.
+        // An expired member cannot be running at an address that an active, joining node now has, so that address is
+        // not probed. A suspected node does not count here: it may have stopped, and the member may have received its
+        // address afterward.
         Set<String> takenOver = state.liveNodes()
                 .filter(node -> node.role().isJoining() && node.status() == NodeStatus.ACTIVE)
                 .map(node -> node.details().probeAddress())
@@ -95,7 +102,8 @@ public record EpochWait(
         if (toProbe.size() > MAX_PROBED) {
             return Optional.of(forReset("one of " + toProbe.size() + " expired members, which are too many to probe"));
         }
-        // After a restart at another address, the waiting node itself has the ID of the expired member.
+        // The text names a process instead of a node, because a node that has restarted at another address may be
+        // waiting for the expired session of its own ID.
         String member = toProbe.isEmpty()
                 ? "a member"
                 : "the process that last served as node "
@@ -133,7 +141,7 @@ public record EpochWait(
         return "'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
     }
 
-    /** Returns the action that ends the wait at a price. A reset locks out the members that have the epoch's data. */
+    /** Returns the advice for an operator who cannot wait any longer, together with what that action destroys. */
     public String lastResort(NamespaceName namespace, Bootstrap bootstrap) {
         if (kind == Kind.RETIRED) {
             return "all members have left; to start a new cluster, run 'rollcall cluster reset " + namespace
@@ -152,7 +160,10 @@ public record EpochWait(
         return advice + " with admin.json, or use the console; this " + price;
     }
 
-    /** Identifies the sessions to probe. A member that returns and expires again has another session. */
+    /**
+     * Returns a hash of the sessions to probe, which the waiting node sends back after its probes have failed. If a
+     * member returns and expires again in the meantime, the hash changes, and the node must probe again.
+     */
     public long probeId() {
         Hasher hasher = Hashing.sha256().newHasher();
         for (ExpiredMember member : toProbe) {

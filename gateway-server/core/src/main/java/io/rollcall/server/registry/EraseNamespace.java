@@ -8,8 +8,8 @@ import java.util.Map;
  * Erases the nodes, ended sessions, bootstrap state, leader and change history of a namespace that is being deleted.
  * The reply is the revision of the empty state.
  *
- * <p>The revision keeps counting, so an erasure is an ordinary commit to replicas, to the checks for a rollback, and to
- * clients that remember a revision. The commit has no log entries, so no watch can resume across it.
+ * <p>The revision is not reset, but increases. Other gateways and clients that remember a revision therefore see an
+ * ordinary commit instead of a rollback. The commit has no log entries, so no watch can resume across it.
  *
  * @param expectedRevision the revision at which the deletion was known to be unfinished. A later revision may belong
  *     to a new namespace of the same name.
@@ -37,8 +37,9 @@ record EraseNamespace(long expectedRevision, boolean isDamaged, Instant now) imp
     }
 
     /**
-     * Other gateways may remember a damaged namespace's last revision, and would report a lower one as a rollback. No
-     * namespace has made one change per millisecond since 1970, so the current time is a safe revision to skip to.
+     * Returns the revision of the empty state. A damaged namespace's last revision is unknown here, but other gateways
+     * may remember it, and would report a lower one as a rollback. The current time in milliseconds is certain to be
+     * higher, because no namespace has made one change per millisecond since 1970.
      */
     private long revision() {
         return Math.max(expectedRevision + 1, isDamaged ? now.toEpochMilli() : 0);

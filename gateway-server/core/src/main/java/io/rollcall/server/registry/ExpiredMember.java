@@ -6,11 +6,11 @@ import io.rollcall.server.base.identity.Session;
 import java.util.Optional;
 
 /**
- * A member whose lease has expired, or that was revoked. It may only have lost the gateway, so its epoch must not end
- * before a waiting node has probed its address (B4).
+ * A member whose lease has expired, or whose access was revoked. It may still be running without the gateway. Its epoch
+ * must therefore not end until a waiting node has probed its address, by trying to open a TCP connection (B4).
  *
- * <p>The record is part of the node's latest {@link SessionEnd}. It therefore outlasts {@code failed-retention}, and
- * {@code quota-node-ids} bounds the number of records without any being dropped.
+ * <p>The record is stored in the node's latest {@link SessionEnd}, so it remains after the node has left the node list.
+ * There is at most one record per node ID, so {@code quota-node-ids} bounds their number.
  *
  * @param port the TCP port to probe
  */
@@ -22,8 +22,9 @@ public record ExpiredMember(Session session, long epoch, String host, int port) 
     }
 
     /**
-     * Returns the node's expired member of the current epoch, unless the node's live session has replaced that member.
-     * A session that only waits at another address has not, because the old process may still be running.
+     * Returns the expired member of the current epoch that has this node ID, unless a live session has replaced it. A
+     * session replaces it by becoming a member, or by registering at the same address. A session that is still joining
+     * at another address does not, because the old process may still be running.
      */
     static Optional<ExpiredMember> find(NamespaceState state, NodeId id) {
         return state.endedSessions().of(id).stream()
@@ -33,7 +34,7 @@ public record ExpiredMember(Session session, long epoch, String host, int port) 
                 .filter(member -> state.live(id).filter(member::isReplacedBy).isEmpty());
     }
 
-    /** Returns the record of the current term's winner, or the record that it would leave if it expired now. */
+    /** Returns the session and the address of the node that won the current term, whether it is live or has expired. */
     public static Optional<ExpiredMember> ofElected(NamespaceState state) {
         return Optional.ofNullable(state.leader().elected())
                 .flatMap(id -> state.live(id).map(ExpiredMember::of).or(() -> find(state, id)));

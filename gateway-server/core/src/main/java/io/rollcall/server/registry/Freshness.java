@@ -45,7 +45,10 @@ public interface Freshness {
         return CompletableFuture.completedFuture(true);
     }
 
-    /** Repeats a task that reacts to the state of a shared store. A standalone gateway never needs to run it. */
+    /**
+     * Runs a task periodically, for code that must react to changes of the freshness. Does nothing at a standalone
+     * gateway, whose state is always current.
+     */
     default void poll(SharedExecutors threads, Runnable task, Duration interval) {
         if (this != ALWAYS_CURRENT) {
             threads.repeat(task, interval);

@@ -46,8 +46,9 @@ public final class LeaderClaims implements RegistryListener {
         }
 
         /**
-         * Returns whether the reporter named itself without a term, and is now neither the leader nor in a conflict.
-         * Such a node stops reporting when it steps down, and never reports its successor (L5).
+         * Returns whether this report is merely outdated: the node reported itself without a term, and is now neither
+         * the leader nor part of a conflict. Such a node just stops reporting when it steps down, and never reports its
+         * successor, so its last report does not mean that it disagrees (L5).
          */
         public boolean isSupersededIn(NamespaceState state) {
             LeaderRegister register = state.leader();

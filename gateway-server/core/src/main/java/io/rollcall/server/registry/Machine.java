@@ -3,11 +3,11 @@ package io.rollcall.server.registry;
 import java.util.Optional;
 
 /**
- * What the enrollment knows about the machine that has a node's ID. The registry does not store this. The cluster's
- * health and its advice depend on it, but no command does.
+ * Describes the machine that is enrolled under a node ID. The values come from the enrollment's records, and are not
+ * stored in the registry. Only the cluster's health and the advice to operators depend on them.
  *
  * @param isEnrolled whether the gateway issues the machine's credentials
- * @param isEphemeral whether the machine is meant to disappear (E6)
+ * @param isEphemeral whether the machine enrolled as an ephemeral node, which is expected to disappear (E6)
  */
 public record Machine(boolean isEnrolled, boolean isEphemeral, Optional<Pod> pod) {
     /** A machine with credentials from an external CA. */

@@ -142,8 +142,8 @@ public final class NamespaceRegistry {
      *
      * @param identity the caller, for the audit log. The caller's permissions must already have been checked
      * @return a future that completes on the writer thread once the change is durable and visible, or fails with a
-     *     {@link io.rollcall.server.base.error.RefusedException}. The future may already be complete if the command changes
-     *     nothing
+     *     {@link io.rollcall.server.base.error.RefusedException}. The future may already be complete if the command
+     *     changes nothing
      */
     public <R> CompletableFuture<R> submit(CallIdentity identity, Command<R> command) {
         if (ownership == null) {

@@ -183,8 +183,9 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether a live node may receive traffic. A leader-eligible node is not ready before the bootstrap node
-     * (B3), nor after its epoch has ended (B7), when it may still serve the previous cluster.
+     * Returns whether a live node may receive traffic. A leader-eligible node must wait until the bootstrap node is
+     * ready (B3). It also stops being ready when its epoch ends, because it may still be serving the previous cluster
+     * (B7).
      */
     public boolean isReady(Node node) {
         return node.role() == NodeRole.INELIGIBLE
@@ -214,8 +215,9 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether any session of this ID has been a member, in any epoch (S4). A reset, a revocation and a removal
-     * can all be mistakes, so they do not change the result. Legacy clients never count as members with a disk.
+     * Returns whether any session of this ID has been a member in any epoch, which allows the ID to recover the cluster
+     * (S4). A reset, a revocation or a removal does not change the result, because each can be a mistake. Sessions of
+     * legacy clients do not count.
      */
     boolean hasEverBeenMember(NodeId id) {
         return live(id).filter(node -> node.role().isMember() && !node.isLegacy())

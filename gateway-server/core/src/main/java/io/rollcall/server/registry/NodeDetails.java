@@ -74,8 +74,8 @@ public record NodeDetails(
     }
 
     /**
-     * Compares only what the node has sent. A retry may arrive through another NAT address or load balancer, and must
-     * still cause no write.
+     * Returns whether the details are equal apart from the source address. A retry may arrive through another NAT
+     * address or load balancer, and that difference alone must not cause a write.
      */
     boolean isRepeatedBy(NodeDetails other) {
         return equals(
@@ -125,12 +125,12 @@ public record NodeDetails(
         return HostPort.parsePort(metadata.getOrDefault(PORT_PREFIX + use, ""));
     }
 
-    /** Returns the node's own, bounded explanation of why it is not ready, or an empty string (H2). */
+    /** Returns the node's own explanation of why it is not ready, limited in length, or an empty string (H2). */
     public String explanation() {
         return SupervisorStatus.of(metadata).message();
     }
 
-    /** Returns the node's pending request for the CA of a supervised cluster (S5). */
+    /** Returns the public key with which a new supervised node requests its cluster's CA, if it is doing so (S5). */
     Optional<String> caRequest() {
         return Optional.ofNullable(metadata.get(SupervisorStatus.CA_REQUEST_KEY));
     }
@@ -142,7 +142,10 @@ public record NodeDetails(
                 || (Software.ADAPTERS.containsKey(prefix) && capabilities.contains(prefix));
     }
 
-    /** Returns the TCP port that accepts connections while the node runs. A node that uses UDP can declare one (B4). */
+    /**
+     * Returns the TCP port at which other nodes check whether this node is still running (B4). That is the registered
+     * port, unless the node declares another one, for example because its own protocol uses UDP.
+     */
     int probePort() {
         return port("probe").orElse(port);
     }
@@ -162,7 +165,8 @@ public record NodeDetails(
 
     /** Returns the approximate size in memory, which is the text plus the overhead of each string. */
     public int estimatedBytes() {
-        // All versions count the same, so that a namespace that has used up its memory can still upgrade its clients.
+        // Every version counts with the maximum length. A longer version would otherwise need more memory, and a
+        // namespace that has used up its memory could not upgrade its clients.
         int version = clientVersion == null ? 0 : STRING_OVERHEAD_BYTES + MAX_VERSION_LENGTH;
         int runBytes = run == null ? 0 : STRING_OVERHEAD_BYTES + run.length();
         return bytes() + version + runBytes + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());

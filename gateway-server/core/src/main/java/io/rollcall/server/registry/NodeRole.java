@@ -30,7 +30,10 @@ public enum NodeRole {
         return isMember() || this == JOINING;
     }
 
-    /** Returns whether the node keeps its epoch from ending (B4). */
+    /**
+     * Returns whether the node is a ready or unready member. While a member holds a lease, no waiting node can start
+     * the next epoch (B4).
+     */
     public boolean isMember() {
         return this == MEMBER || this == UNREADY;
     }

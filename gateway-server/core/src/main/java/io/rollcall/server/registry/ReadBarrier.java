@@ -111,9 +111,9 @@ public final class ReadBarrier {
     }
 
     /**
-     * Returns a future that completes when this gateway may relay the owner's reply to a write. Normally this gateway
-     * catches up first, so that no read has to wait. Otherwise the reply is relayed anyway, because the write is
-     * durable, and all reads of the namespace wait for the revision instead.
+     * Returns a future that completes when this gateway may relay the owner's reply to a forwarded write. Normally,
+     * this gateway first receives the write from the store, so that later reads include it. If that takes too long, the
+     * reply is relayed anyway, because the write is durable. All reads of the namespace then wait for its revision.
      *
      * @return a future with whether this gateway has caught up. The future never fails
      */
@@ -125,9 +125,9 @@ public final class ReadBarrier {
     }
 
     /**
-     * Releases the reads that wait for a revision that the store does not have. The caller cannot have seen such a
-     * revision in the current history, so its read waits only for the store's latest revision. Blocks while it reads
-     * the store, which it does at most once, however many reads are waiting.
+     * Releases the reads whose callers claim a revision that the store does not have. Such a revision was made up or
+     * was lost in a restore, and will not arrive. These reads then wait only for the store's latest revision. Blocks
+     * while it reads the store, which it does at most once, however many reads are waiting.
      */
     public void verifyPositions(StoredRevision store) throws IOException {
         // Collect the waiters first. A caller that arrives during the read may refer to a later commit.

@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Opens a confirmed epoch for a node that forms the cluster again from its data (S4). The epoch is never open, so no
- * empty node can receive a grant in it.
+ * Starts a new epoch for a node that forms the cluster again from its own data (S4). The epoch is confirmed from the
+ * start, so no empty node can receive a bootstrap grant in it.
  *
- * <p>A recovery stops every server of a confirmed epoch, so only an ID that has been a member may end such an epoch. An
- * unconfirmed epoch has no cluster to protect, and accepts any ID, which is how a stopped cluster is adopted.
+ * <p>If the current epoch is confirmed, a recovery stops all of its servers. The caller's ID must therefore have been a
+ * member. If the epoch is unconfirmed, there is no cluster to protect, and any ID is accepted. This allows an operator
+ * to adopt a stopped cluster that the gateway does not know yet.
  *
  * @param attempt identifies the request, so that a retry opens no further epoch
  * @param memberOfEpoch the epoch of the node's data, or 0. It exceeds the current epoch if the registry was restored
@@ -60,7 +61,8 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
             throw Refusal.EPOCH_MISMATCH.because(
                     "epoch " + current.epoch() + " has a cluster that this data is not known to belong to");
         }
-        // This check comes last, because its advice must not reach a caller whose cluster is running or was recovered.
+        // This refusal advises another recovery or a reset, which would harm a cluster that is running or has already
+        // been recovered. The checks for those cases therefore come first.
         if (current.confirmed() && !isKnownTo(before)) {
             throw Refusal.NEVER_A_MEMBER.because("the gateway has no record that node " + id
                     + " has been a member, so this node may not end the cluster of epoch " + current.epoch() + ". "
@@ -68,14 +70,18 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         }
         long epoch = Math.max(current.epoch(), memberOfEpoch) + 1;
         draft.removeLegacyNodes(now);
-        // The recovery is not complete until the other members have rejoined, or have been replaced or retired (H1).
-        // The epoch changes last, so that a retry completes a large command of which only a part was committed.
+        // The other members stay expected until they have rejoined, or have been replaced or retired (H1). With many
+        // members, this command is split into several commits, of which only the first ones may succeed. The epoch
+        // therefore changes last, so that a retry does not mistake a partial recovery for a complete one.
         endedMembers(draft.state()).forEach(member -> draft.expectIn(epoch, member, now));
         draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null), now);
         return draft.state();
     }
 
-    /** The node that has opened the current epoch may have to repeat its recovery before it has ever registered. */
+    /**
+     * Returns whether the caller has been a member, or has opened the current epoch. The second case lets a node repeat
+     * a recovery that failed before the node could register.
+     */
     private boolean isKnownTo(NamespaceState state) {
         Session creator = state.bootstrap().bootstrapNode();
         return state.hasEverBeenMember(id) || (creator != null && creator.node().equals(id));
@@ -88,7 +94,10 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
                 .toList();
     }
 
-    /** Excludes the members that were retired, and those of older clusters. */
+    /**
+     * Returns whether the recovered cluster should expect a member. It does not expect retired members, or those of
+     * older clusters.
+     */
     private boolean isStillMember(NodeId member, NamespaceState state) {
         return state.live(member).filter(node -> node.role().isMember()).isPresent()
                 || state.endedSessions()
@@ -98,7 +107,11 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
                         .isPresent();
     }
 
-    /** After a reset, the members to wait for are those of the epoch before it, or of the epoch of the caller's data. */
+    /**
+     * Returns the oldest epoch whose members the recovered cluster expects. That is the current epoch, or the previous
+     * one if the current epoch has no cluster, as after a reset. If the caller's data is from an even older epoch, the
+     * result is that epoch.
+     */
     private long firstAffectedEpoch(Bootstrap current) {
         long lastCluster = current.confirmed() ? current.epoch() : current.epoch() - 1;
         return memberOfEpoch == 0 ? lastCluster : Math.min(memberOfEpoch, lastCluster);

@@ -28,7 +28,8 @@ import java.util.Optional;
  * @param now the wall-clock time, for display
  * @param timing the timing of a new session. A repeated registration keeps the session's timing (T1)
  * @param hasDisk whether the node keeps its cluster's state on disk
- * @param isExclusive whether an active session of the node is kept, and the registration is refused instead (S3)
+ * @param isExclusive whether the registration is refused if the node has another active session, instead of replacing
+ *     that session (S3)
  */
 public record RegisterNode(
         NodeId id,
@@ -77,7 +78,10 @@ public record RegisterNode(
         return Map.of("node", id.value(), "incarnation", incarnation, "member_of_epoch", memberOfEpoch);
     }
 
-    /** The logged changes show neither that the session already existed, nor the node's metadata. */
+    /**
+     * Adds facts that the audit log cannot derive from the changes: whether the session already existed, and the node's
+     * explanation and CA request, which are in its metadata.
+     */
     @Override
     public Map<String, Object> parametersIn(NamespaceState before) {
         Map<String, Object> parameters = new HashMap<>(parameters());
@@ -89,7 +93,8 @@ public record RegisterNode(
         if (!explanation.isEmpty()) {
             parameters.put("explanation", explanation);
         }
-        // A request stays in the metadata until it is answered. The node chooses its text, so only a hash is logged.
+        // A request for the cluster's CA stays in the node's metadata until it is answered, so it is logged only when
+        // it changes. The node can put any text into it, so only its hash is logged.
         Optional<String> request = details.caRequest();
         if (request.isPresent()
                 && !request.equals(existing.flatMap(node -> node.details().caRequest()))) {
@@ -145,9 +150,9 @@ public record RegisterNode(
         draft.register(node, now);
         draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
         if (decision.outcome() == Outcome.ADOPT) {
-            // The holder may already have created a second cluster. The epoch may stay the same, so only the end of its
-            // session can notify the holder. This change comes last, so that it is never committed without the
-            // adoption.
+            // Another node may hold the grant that this adoption voids, and may already have created a second cluster.
+            // The epoch's number may stay the same, so that node finds out only if its session ends. This change comes
+            // last, so that it is never committed without the adoption.
             Optional.ofNullable(before.bootstrapNode())
                     .flatMap(draft.state()::live)
                     .filter(holder -> !holder.id().equals(id))
@@ -194,7 +199,10 @@ public record RegisterNode(
         });
     }
 
-    /** A session of an earlier epoch is not protected, because its own process has to replace it (B5). */
+    /**
+     * Refuses an exclusive registration if the node has an active session. A session of an earlier epoch may be
+     * replaced, because its own process must register again after the epoch has changed (B5).
+     */
     private void checkReplaceable(Node other, NamespaceState state) {
         if (other.status() == NodeStatus.ACTIVE
                 && other.epoch() == state.bootstrap().epoch()) {

@@ -52,7 +52,10 @@ public final class Registry implements AutoCloseable {
     /** The problem of each namespace whose stored data cannot be read. Updates are guarded by {@code this}. */
     private final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
 
-    /** Like {@link #damaged}, for the records outside the registry. Guarded by {@code this}. */
+    /**
+     * The problem of each namespace that has a damaged record outside the registry, such as a revocation. Guarded by
+     * {@code this}.
+     */
     private final Map<NamespaceName, String> withDamagedRecords = new ConcurrentHashMap<>();
 
     /** The namespaces that this gateway currently serves. */
@@ -114,7 +117,10 @@ public final class Registry implements AutoCloseable {
         }
     }
 
-    /** Makes a team's namespaces share one turn of the writer. Until this call, each namespace is its own tenant. */
+    /**
+     * Makes the writer take turns among tenants, so that all namespaces of a team share one turn (I4). Until this call,
+     * each namespace has its own turn.
+     */
     void shareAmong(Tenants tenants) {
         writer.shareAmong(tenants);
     }
@@ -307,7 +313,10 @@ public final class Registry implements AutoCloseable {
         updateSuspension(name);
     }
 
-    /** Stops serving a namespace until it is deleted, because one of its records, such as a revocation, is damaged. */
+    /**
+     * Stops serving a namespace because one of its records outside the registry, such as a revocation, is damaged. The
+     * name can be served again after the namespace has been deleted.
+     */
     public synchronized void markRecordsDamaged(NamespaceName name, String problem) {
         withDamagedRecords.put(name, problem);
         updateSuspension(name);
@@ -359,9 +368,12 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Refuses the commands of revoked callers (E4). The writer checks the caller immediately before it decides a
-     * command, so a registration either precedes the removal that follows a revocation, or is refused. A standby
-     * retries a call that is refused in this way, because this gateway may just not have received a new enrollment yet.
+     * Makes the writer refuse the commands of revoked callers (E4). The writer checks the caller immediately before it
+     * decides a command. A concurrent registration is therefore either refused, or is committed before the revocation
+     * removes the node.
+     *
+     * <p>A node that has just enrolled at another gateway can also be refused, because its record may not have arrived
+     * here yet. A standby therefore retries a forwarded call that gets this refusal.
      *
      * @param isRevoked must neither block nor throw
      */
@@ -370,8 +382,9 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Refuses registrations in the namespaces that are about to be deleted (E7). Once the condition holds, any command
-     * that is submitted afterward sees every registration that has been or will be accepted.
+     * Makes the writer refuse registrations in the namespaces that are about to be deleted (E7). Once {@code isClosing}
+     * is true for a namespace, a command that is submitted later sees all of its accepted registrations, and no further
+     * one can follow.
      *
      * @param isClosing must neither block nor throw
      */
@@ -453,7 +466,10 @@ public final class Registry implements AutoCloseable {
         return namespace;
     }
 
-    /** Returns the runtime state of a namespace, whether or not it is served. The name must be that of a tenant. */
+    /**
+     * Returns the runtime state of a namespace, whether or not it is served. An unknown name gets a permanent entry, so
+     * do not pass a name that an unauthenticated client has chosen.
+     */
     public NamespaceRuntime runtime(NamespaceName name) {
         NamespaceRegistry namespace = known.get(name);
         return (namespace != null ? namespace : getOrCreate(name)).runtime();

@@ -63,7 +63,10 @@ final class RegistryWriter implements AutoCloseable {
      * namespace.
      */
     private final BlockingQueue<Optional<NamespaceRegistry>> ready = new LinkedBlockingQueue<>();
-    /** The namespaces that have left {@link #ready} and wait for their turn. Accessed only by the writer thread. */
+    /**
+     * The namespaces that the writer has taken from {@link #ready}, and that wait for their tenant's turn. Accessed
+     * only by the writer thread.
+     */
     private final TenantQueue<NamespaceRegistry> waiting = new TenantQueue<>();
     /** The tasks that handle notifications from the store (ownership changes and commits), in order of arrival. */
     private final Queue<Runnable> storeEvents = new ConcurrentLinkedQueue<>();
@@ -184,13 +187,14 @@ final class RegistryWriter implements AutoCloseable {
             woken.forEach(entry -> entry.ifPresent(namespace -> waiting.add(tenants.of(namespace.name()), namespace)));
             write(nextTurn());
         }
-        // A standby's writer is never idle while other gateways keep committing, but must also notice a recovery.
+        // After a failed write, check whether the store works again. An idle writer does so in each turn. A busy one
+        // does so periodically, because a standby's writer is never idle while other gateways keep committing.
         if (inDoubt == null && !health.isWritable() && (first == null || health.isProbeDue())) {
             ThreadHeartbeat.whileWaitingFor(DISK, this::probe);
         }
     }
 
-    /** A namespace's part of one turn. */
+    /** The number of commands that a namespace may execute in one turn. */
     private record Allowance(NamespaceRegistry namespace, int commands) {}
 
     private List<Allowance> nextTurn() {
@@ -244,7 +248,8 @@ final class RegistryWriter implements AutoCloseable {
      */
     private void decide(NamespaceRegistry namespace, int maxCommands, List<Decision> decisions) {
         NamespaceState state = namespace.state();
-        // The flag is read only once, so that an erasure never shares a commit with other changes of its namespace.
+        // A suspended namespace accepts only its erasure, and any other namespace accepts everything else. The flag is
+        // read once for all commands, so that an erasure never shares a commit with other changes of its namespace.
         boolean isSuspended = namespace.isSuspended();
         for (Pending<?> pending : namespace.dequeue(maxCommands)) {
             if (!namespace.isOwner()) {

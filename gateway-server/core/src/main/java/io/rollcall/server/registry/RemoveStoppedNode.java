@@ -5,8 +5,9 @@ import io.rollcall.server.base.identity.NodeId;
 import java.util.Map;
 
 /**
- * Retires a stopped node (H1), and refuses a node that holds a lease. This is the first step of an administrator's
- * removal. It is a command because only the owner's writer has seen every registration.
+ * Retires a stopped node, so that its cluster no longer expects it (H1). This is the first step when an administrator
+ * removes a node. A node that holds a lease is refused. That check runs as a command, because only the owner's writer
+ * is certain to have seen every registration.
  */
 public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
 

@@ -33,7 +33,10 @@ public record ReportReady(
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber), "epoch", epoch);
     }
 
-    /** A node publishes its explanation in its metadata, either before or after it reports that it is unready. */
+    /**
+     * Adds the reason for which a node is unready to the audit record. The request has no such field, so the reason
+     * comes from the node's metadata. If the node publishes it only later, that registration logs it.
+     */
     @Override
     public Map<String, Object> parametersIn(NamespaceState before) {
         Map<String, Object> parameters = new HashMap<>(parameters());
@@ -51,8 +54,9 @@ public record ReportReady(
         Node node = before.live(id, incarnationNumber)
                 .orElseThrow(() -> Refusal.SESSION_ENDED.because(
                         "incarnation: this session is not registered; register again, and then repeat the report"));
-        // After the loss of the registry, a node that is not leader-eligible cannot make the registry adopt its epoch
-        // (B8). That epoch has not ended, so the node must keep its storage and wait for a member to return.
+        // After the registry was lost, a node that is not leader-eligible may report an epoch that the registry does
+        // not know yet. Only a returning member can make the registry adopt that epoch (B8). The epoch has not ended,
+        // so the node must keep its storage and retry.
         boolean mayBecomeCurrent = epoch == bootstrap.epoch() || (epoch > bootstrap.epoch() && !bootstrap.confirmed());
         if (!node.role().isLeaderEligible() && epoch > node.epoch() && mayBecomeCurrent) {
             throw Refusal.BOOTSTRAP_PENDING.because("epoch: the session has not registered in epoch " + epoch
@@ -63,7 +67,8 @@ public record ReportReady(
                     + ", and the session registered in epoch " + node.epoch()
                     + "); discard the cluster that this node has created or joined");
         }
-        // The epoch does not identify the grant, because a registry can adopt an older cluster with the same number.
+        // A matching epoch does not prove that the node's grant is still valid. The registry may have adopted an older
+        // cluster with the same epoch number, which voids the grant (B7).
         Session holder = bootstrap.bootstrapNode();
         if (bootstrapped && (holder == null || !holder.node().equals(id))) {
             throw Refusal.EPOCH_ENDED.because("epoch: another cluster exists in epoch " + epoch

@@ -4,8 +4,9 @@ import com.google.common.math.IntMath;
 import java.util.List;
 
 /**
- * Limits the changes that a namespace keeps in memory for watchers. All tenants divide a fixed amount, and each
- * namespace also gets about the size of its own state, beyond which a snapshot is cheaper than the changes.
+ * Limits the memory for the recent changes that a namespace keeps for its watchers. The limit has two parts. The first
+ * is the namespace's share of {@link #SHARED_BYTES}, which all tenants divide. The second is about the size of the
+ * namespace's own state, because a snapshot is cheaper to send than more changes than that.
  */
 public final class RetainedHistory {
     public static final long SHARED_BYTES = 32 << 20;
@@ -15,7 +16,8 @@ public final class RetainedHistory {
     private RetainedHistory() {}
 
     /**
-     * The result falls only when one of the numbers passes a power of two, so that trimming is rare.
+     * Returns the limit in bytes. Both counts are rounded up to a power of two, so that adding a namespace rarely
+     * lowers the limit and forces all histories to be trimmed.
      *
      * @param namespaces the number of namespaces that divide the share of this namespace's tenant
      */
@@ -26,7 +28,10 @@ public final class RetainedHistory {
         return share + BYTES_PER_NODE * state.nodes().size() + state.detailBytes();
     }
 
-    /** Returns the latest entries that fit while the store is loaded, when the teams are not known. */
+    /**
+     * Returns the latest entries that fit into the limit, for use while the store is being loaded. The teams are not
+     * known at that time, so each namespace counts as a tenant.
+     */
     public static List<LogEntry> trim(List<LogEntry> history, int namespaces, NamespaceState state) {
         long left = maxBytes(namespaces, 1, state);
         int first = history.size();

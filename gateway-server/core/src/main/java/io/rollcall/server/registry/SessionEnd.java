@@ -4,10 +4,11 @@ import io.rollcall.server.base.identity.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records how a session ended, so that the session cannot be revived (T2). Only a node's latest record has more than
- * the incarnation and the reason.
+ * Records how a session ended, so that the session cannot be revived (T2). To save memory, only a node's latest record
+ * keeps all components. Its older records keep just the incarnation and the reason.
  *
- * @param expiredMember this session or an earlier one of the same node, if it may still be running as a member
+ * @param expiredMember the member that may still be running under this node ID although its session has ended, or null.
+ *     It can be from this session or an earlier one.
  * @param departure what the end means for the cluster's health, if anything
  * @param hasBeenMember whether this session or any earlier one of the same node ID was a member, in any epoch (S4)
  */
@@ -27,8 +28,8 @@ public record SessionEnd(
     }
 
     /**
-     * The reason why a session ended. Each value maps to the protocol's constant {@code SESSION_END_<name>}, except that
-     * clients see a revocation as a removal.
+     * The reason why a session ended. Each value maps to the protocol's constant {@code SESSION_END_<name>}, except
+     * that clients see a revocation as a removal.
      */
     public enum Reason {
         /** The node registered again with a new session. */
@@ -39,7 +40,10 @@ public record SessionEnd(
         REMOVED,
         /** An operator took away the node's access. */
         REVOKED,
-        /** The epoch of a legacy client ended, a recovery ended the member, or its bootstrap grant became void. */
+        /**
+         * The gateway ended the session because the node's cluster is no longer the current one. This happens to a
+         * legacy client when its epoch ends, to a member during a recovery, and to the holder of a voided grant.
+         */
         RESET;
 
         /** Returns whether the node or an operator ended the session on purpose, without starting another. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a node runs.
+ * The program or library that a node runs, as derived from its registration.
  *
  * @param name one word for display, such as "etcd" or "Ratis", or an empty string. No rule depends on it, because
  *     a supervised program can have any name

@@ -44,9 +44,12 @@ public final class SplitDetector implements RegistryListener {
     }
 
     /**
-     * Records a leader report, and returns whether the recorded leader has reported itself both before and after the
-     * reported leader's previous report of itself. The reporter may be a follower, whose reports would otherwise hide
-     * a split by changing the recorded leader just before each of the two leaders reports.
+     * Records a leader report, and returns whether the reported leader and the recorded leader are both still reporting
+     * themselves. That is the case if the recorded leader has reported itself both before and after the reported leader
+     * last did.
+     *
+     * <p>The check also applies to a follower's report. Followers could otherwise hide a split, by changing the
+     * recorded leader just before each of the two leaders reports itself.
      */
     public boolean record(
             NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {

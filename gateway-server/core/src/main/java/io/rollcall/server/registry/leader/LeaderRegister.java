@@ -62,7 +62,7 @@ public record LeaderRegister(
         return new LeaderRegister(term, elected, leader, since, null);
     }
 
-    /** Returns the node with which the claimant of a {@link #conflict} disagrees, or null if there is none. */
+    /** Returns the recorded leader or the winner of the term, against which a {@link #conflict} is shown, or null. */
     public @Nullable NodeId incumbent() {
         return elected != null || leader == null ? elected : leader.node();
     }
@@ -103,7 +103,8 @@ public record LeaderRegister(
             return new LeaderVerdict(true, new LeaderRegister(0, null, claim.leader(), claim.at(), null), "");
         }
         if (claim.leader().incarnation().implicit()) {
-            // A legacy client reports a new leader only once, so its report must win.
+            // A legacy client reports a new leader only once, and would never repeat a refused report. Accept the
+            // report, and record the previous leader as the other side of the conflict.
             Instant conflictSince = conflict == null ? claim.at() : conflict.since();
             LeaderConflict swapped = new LeaderConflict(0, leader.node(), leader.node(), conflictSince);
             return new LeaderVerdict(true, new LeaderRegister(0, null, claim.leader(), claim.at(), swapped), "");

@@ -145,11 +145,16 @@ final class Lease implements RenewableSession {
         return announcedTiming;
     }
 
-    /** Sets the announced timing, and returns the last renewal time that may have been acknowledged with another. */
+    /**
+     * Sets the timing that acknowledgments announce from now on. Returns the time of the last renewal that may still
+     * have been acknowledged with a different timing.
+     */
     long announce(LeaseTiming next) {
         if (!next.equals(announcedTiming)) {
             announcedTiming = next;
-            renewalBeforeAnnouncement = lastRenewal(); // A heartbeat accesses these two fields in the opposite order.
+            // A heartbeat renews first, and then reads the timing. Because the order here is the opposite, no later
+            // renewal can be acknowledged with the old timing.
+            renewalBeforeAnnouncement = lastRenewal();
         }
         return renewalBeforeAnnouncement;
     }
@@ -199,8 +204,8 @@ final class Lease implements RenewableSession {
     /** Renews the lease, unless it has ended or its expiry is being committed. */
     RenewResult renew(long now) {
         RenewResult result = advanceRenewalTime(now);
-        // The flag is cleared last, so that the sweeper never sees an unprotected lease with its old renewal time.
-        // Reading it first saves a volatile write for each heartbeat.
+        // The flag protects a reconnecting node from expiry. It is cleared after the renewal, so that the sweeper never
+        // sees the old renewal time without it. Reading the flag first saves a volatile write for each heartbeat.
         if (awaitsFirstHeartbeat) {
             awaitsFirstHeartbeat = false;
         }

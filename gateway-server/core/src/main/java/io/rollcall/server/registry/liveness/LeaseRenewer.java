@@ -111,7 +111,10 @@ public record LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor de
         return owned.ownership().confirm().thenApply(confirmed -> Optional.empty());
     }
 
-    /** Returns whether a heartbeat of the node has arrived within the given time. An extension (T4) does not count. */
+    /**
+     * Returns whether a heartbeat of the node has arrived within the given time. The new lease that each node gets
+     * after a restart or takeover (T4) does not count as a heartbeat.
+     */
     public boolean wasRenewedWithin(NamespaceName namespace, NodeId node, Duration time) {
         NamespaceLeases owned = leases.find(namespace);
         Lease lease = owned == null ? null : owned.byNode().get(node);

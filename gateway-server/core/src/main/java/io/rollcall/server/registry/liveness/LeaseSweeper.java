@@ -159,8 +159,8 @@ public final class LeaseSweeper implements AutoCloseable {
 
     /**
      * Returns whether this gateway has owned the namespace for longer than the node timeout, excluding gateway pauses
-     * and an initial backlog of handshakes. After that much time, every live node has contacted the gateway, so the node
-     * list is complete even if the registry started empty. May be called from any thread.
+     * and an initial backlog of handshakes. After that much time, every live node has contacted the gateway, so the
+     * node list is complete even if the registry started empty. May be called from any thread.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         Long promotedAt = leases.promotedAt(namespace);

@@ -70,7 +70,10 @@ public final class Leases implements RegistryListener {
         namespaces.put(namespace, new NamespaceLeases(leases, ownership, now));
     }
 
-    /** A report that arrived while the namespace was not served may concern a deleted namespace of the same name. */
+    /**
+     * Discards the heartbeat ages that another gateway reported before this one began to serve the namespace. They may
+     * belong to a deleted namespace of the same name.
+     */
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
         remoteAges.discard(namespace);
@@ -194,8 +197,9 @@ public final class Leases implements RegistryListener {
     }
 
     /**
-     * Returns, for each namespace that this gateway owns, the heartbeat ages above two intervals of at most
-     * {@code maxNodes} live nodes. Scans all leases, which can take several milliseconds.
+     * Returns the live nodes whose last heartbeat is more than two intervals old, with that age, for each namespace
+     * that this gateway owns. Lists at most {@code maxNodes} nodes per namespace. Scans all leases, which can take
+     * several milliseconds.
      */
     public Map<NamespaceName, Map<NodeId, Duration>> lateHeartbeatAges(int maxNodes) {
         Map<NamespaceName, Map<NodeId, Duration>> byNamespace = new HashMap<>();

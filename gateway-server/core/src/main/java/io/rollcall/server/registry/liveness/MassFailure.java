@@ -1,6 +1,6 @@
 package io.rollcall.server.registry.liveness;
 
-/** The limits for a mass failure, in which a large part of a namespace stops sending heartbeats at the same time (T5). */
+/** The limits for a mass failure, in which a large part of a namespace stops sending heartbeats together (T5). */
 public final class MassFailure {
     /** The minimum number of unresponsive nodes for a mass failure. */
     private static final int MIN_NODES = 5;

@@ -47,8 +47,8 @@ final class NamespaceSweep {
     static final int MAX_BATCH_SIZE = 64;
 
     /**
-     * How long a backlog of handshakes can postpone expiry after a restart, a takeover or the loss of a gateway. Without
-     * this bound, a flood of connections could keep failed nodes in the list forever.
+     * How long a backlog of handshakes can postpone expiry after a restart, a takeover or the loss of a gateway.
+     * Without this bound, a flood of connections could keep failed nodes in the list forever.
      */
     static final Duration MAX_RECONNECT_TIME = Duration.ofMinutes(5);
 
@@ -62,7 +62,10 @@ final class NamespaceSweep {
     private volatile @Nullable Long backlogAt;
     private @Nullable Long gatewayLostAt;
 
-    /** The number of leases without a heartbeat since a gateway was lost, or 0 once their nodes have stopped returning. */
+    /**
+     * The number of nodes that have sent no heartbeat since a gateway was lost. It is reset to 0 once no further node
+     * has reconnected for a node timeout.
+     */
     private long reconnecting;
 
     /** The timing with the longest timeout among the namespace and its live sessions, as of the last sweep. */
@@ -143,7 +146,10 @@ final class NamespaceSweep {
         reconnecting = countReconnecting();
     }
 
-    /** Assumes a backlog while nodes keep returning, because their own backoff or a load balancer can delay them too. */
+    /**
+     * Keeps postponing expiry after the loss of a gateway, for as long as further nodes reconnect. The remaining nodes
+     * may be delayed by their own backoff or by a load balancer, even if no gateway has a backlog of handshakes.
+     */
     private void followReconnections() {
         if (reconnecting == 0 || recentBacklog() == null) {
             reconnecting = 0;
@@ -163,9 +169,13 @@ final class NamespaceSweep {
     }
 
     /**
-     * A node that has returned and then lost its stream may be connecting again, for example with renewed credentials.
-     * It may also have crashed, so it is protected only once it is suspected. {@link #MAX_RECONNECT_TIME} keeps a gateway
-     * that crashes repeatedly from postponing an expiry forever.
+     * Returns whether the node may be waiting in a backlog of handshakes, and must therefore not expire yet (T4). This
+     * applies to a node that has sent no heartbeat since a restart, a takeover or the loss of a gateway.
+     *
+     * <p>It also applies to a node that has returned and then lost its stream, because it may be connecting again, for
+     * example with renewed credentials. That node may also have crashed, so it is first marked as suspected.
+     *
+     * <p>{@link #MAX_RECONNECT_TIME} keeps a gateway that crashes repeatedly from postponing an expiry forever.
      */
     private boolean mayBeInBacklog(Lease lease, long lastBacklog) {
         return (lease.awaitsFirstHeartbeat() || (lease.isSuspected() && lease.brokenStream() != null))

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Decides when a namespace's changes are flushed to its watchers (W3). A message costs far more CPU time than a change
- * within it, and each flush is one message per watcher. After a flush, further changes therefore wait for a
- * millisecond per watcher. With 1,000 watchers:
+ * Decides when a namespace's changes are flushed to its watchers (W3). Each flush sends one message per watcher, and a
+ * message costs far more CPU time than an additional change within it. After a flush, further changes are therefore
+ * collected for one millisecond per watcher. For example, with 1,000 watchers:
  *
  * <pre>
  *   0.0 s   a node changes after a quiet period, and the change is flushed at once
@@ -31,7 +31,8 @@ final class Batching {
     private static final Duration INTERVAL_PER_WATCHER = Duration.ofMillis(1);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(5);
 
-    // Any member can report a leader. Without a limit, a flapping election would turn batching off.
+    // A change of the leader or the bootstrap is urgent, and is flushed at once. The rate of such flushes is limited,
+    // because a flapping election would otherwise turn batching off.
     private static final int URGENT_BURST = 5;
     private static final Duration URGENT_REFILL = Duration.ofSeconds(2);
 
@@ -81,8 +82,9 @@ final class Batching {
     }
 
     /**
-     * Returns how much the history must retain beyond its limit, which is less than half of that limit. Otherwise a
-     * large commit could push the delayed changes out before they are sent, and every watcher would have to resync.
+     * Returns the extra room that the history needs for delayed changes, which is less than half of its limit. Without
+     * that room, a large commit could push the delayed changes out of the history before they are sent, and every
+     * watcher would have to resync.
      */
     HistorySize headroom() {
         return largestBatch;

@@ -35,7 +35,10 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private final Map<NamespaceName, History> histories = new ConcurrentHashMap<>();
     private final Tenants tenants;
 
-    /** The tenant whose share each history uses. Updates of this field and the next are guarded by {@code this}. */
+    /**
+     * The tenant whose share of memory each namespace's history uses. Updates of this field and of
+     * {@link #historiesByTenant} are guarded by {@code this}.
+     */
     private final Map<NamespaceName, Tenant> charged = new ConcurrentHashMap<>();
 
     private final Multiset<Tenant> historiesByTenant = ConcurrentHashMultiset.create();
@@ -79,7 +82,8 @@ public final class Feed implements RegistryListener, AutoCloseable {
     }
 
     /**
-     * Makes a tenant with many pending messages wait for the transport between its turns.
+     * Keeps a tenant with many watchers from flooding the event loops. After each of its turns at sending, the tenant
+     * waits until the loops have written its messages. See {@link SendScheduler}.
      *
      * @param transport returns a future that completes when the event loops have handled the messages queued so far.
      *     That future must not wait for any client (W2)
@@ -109,7 +113,10 @@ public final class Feed implements RegistryListener, AutoCloseable {
                 historiesByTenant.elementSet().size(), tenant == null ? 1 : historiesByTenant.count(tenant), state);
     }
 
-    /** Moves the histories of adopted namespaces into their team's share. Should be called every few seconds. */
+    /**
+     * Charges each history to the tenant that now owns its namespace, which changes when a team adopts the namespace.
+     * Should be called every few seconds.
+     */
     public synchronized void updateShares() {
         charged.keySet().forEach(this::charge);
     }

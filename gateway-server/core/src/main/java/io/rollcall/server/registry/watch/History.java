@@ -95,7 +95,8 @@ final class History {
         retain(entries);
         state = after;
         if (ring.lastRevision() != after.revision()) {
-            // An erasure skips revisions, so no watcher can catch up from an earlier one.
+            // The entries do not lead up to the new state, as when a namespace was erased. No watcher can catch up
+            // across that gap, so start an empty ring, which makes all watchers resync.
             ring = new ChangeRing(after.revision());
             batching.flush();
             return true;
@@ -131,7 +132,10 @@ final class History {
         ring.trimTo(maxSize.apply(state).plus(batching.headroom()));
     }
 
-    /** The interval shrinks when watchers leave, so a flush that is already scheduled may come too late. */
+    /**
+     * Schedules a flush, unless one is already due by then. A scheduled flush can be too late, because the interval
+     * between flushes shrinks when watchers leave.
+     */
     private void scheduleFlush(long delayNanos) {
         long deadline = threads.ticker().read() + delayNanos;
         if (flushDeadline.isEmpty() || deadline - flushDeadline.getAsLong() < 0) {

@@ -3,7 +3,7 @@ package io.rollcall.server.registry.watch;
 import io.rollcall.server.registry.LogEntry;
 import java.util.List;
 
-/** An amount of changes, in both measures by which a {@link History} is limited. */
+/** The size of a list of changes, as a count and in bytes. A {@link History} is limited in both. */
 record HistorySize(int entries, long bytes) {
     static final HistorySize ZERO = new HistorySize(0, 0);
 

@@ -21,18 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Divides the threads that send to watchers among the tenants, and keeps those threads from outrunning the event loops
- * (I4). Thread-safe.
+ * Lets the tenants take turns on the threads that send to watchers, and keeps those threads from queuing messages
+ * faster than the event loops can write them (I4). Thread-safe.
  *
  * <p>Queuing a message is much faster than encrypting and writing it. If a namespace queued a message for each of its
- * thousands of watchers at once, the heartbeats of all tenants would wait behind them, and the messages would exhaust
- * the namespace's own limit on unread replies. A tenant therefore runs one task at a time. When it
- * has used up a turn, the tenant releases its thread until the loops have written the messages and read their input.
+ * thousands of watchers at once, the heartbeats of all tenants would wait behind those messages. The namespace would
+ * also exceed its own limit on unread replies.
+ *
+ * <p>A tenant therefore runs one task at a time. After it has used up a turn, it releases its thread until the event
+ * loops have written the messages and read their input.
  */
 final class SendScheduler {
     /**
-     * The CPU time of a turn, which is enough to queue a few hundred messages. A task is never interrupted. Elapsed time
-     * would starve the watchers on a busy machine, where the first message wakes a loop that preempts the sender.
+     * The CPU time that a tenant may use in one turn, which is enough to queue a few hundred messages. A running task
+     * always completes, even if it exceeds this time.
+     *
+     * <p>Turns are not measured in elapsed time. On a busy machine, the first message wakes an event loop that preempts
+     * the sending thread, so a turn would end after very few messages.
      */
     static final Duration TURN = Duration.ofMillis(4);
 
@@ -42,8 +47,8 @@ final class SendScheduler {
     private final Executor pool;
 
     /**
-     * The namespaces that have tasks, in the order of their turns. A tenant has an entry while it runs, or waits for a
-     * thread or for the loops. Guarded by {@code this}, as are the namespaces' tasks.
+     * Each tenant's namespaces that have tasks, in the order of their turns. A tenant has an entry while it is running,
+     * or is waiting for a thread or for the event loops. Guarded by {@code this}, as are the namespaces' tasks.
      */
     private final Map<Tenant, Queue<NamespaceQueue>> waiting = new HashMap<>();
 
@@ -126,7 +131,11 @@ final class SendScheduler {
     private static final class NamespaceQueue {
         final Queue<Runnable> tasks = new ArrayDeque<>();
 
-        /** Outlasts idle periods, because a snapshot adds its next task only when the previous part has been written. */
+        /**
+         * The CPU time that the namespace has used since it last had to wait. It is not reset when the queue runs
+         * empty. A snapshot queues each part only after the previous one was written, and would otherwise never use up
+         * a turn.
+         */
         final AtomicLong usedNanos = new AtomicLong();
     }
 }

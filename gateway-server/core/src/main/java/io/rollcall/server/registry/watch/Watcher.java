@@ -86,7 +86,7 @@ public abstract class Watcher {
         return isStopped;
     }
 
-    /** Unsubscribes this watcher and stops counting it against {@code Quotas.watchers}, without notifying the client. */
+    /** Unsubscribes this watcher and stops counting it against {@code Quotas.watchers}. The client is not notified. */
     public final void stop() {
         isStopped = true;
         history.release(this);
