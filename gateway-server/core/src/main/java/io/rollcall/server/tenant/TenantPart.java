@@ -62,7 +62,8 @@ public record TenantPart(
                 policies, budget, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
         Enrollment enrollment = new Enrollment(base, records, freshness, loader, quotas, audit, reports);
         base.lifecycle().register(enrollment);
-        // The import comes first, so that no record is served that the file has replaced or removed since the last run.
+        // Import the configuration file before any namespace is served. The store may still have records from the last
+        // run that the file has since replaced or removed.
         NamespaceImport imports = new NamespaceImport(base.config(), enrollment.editor(), loader, reports);
         enrollment.served().update();
         Namespaces namespaces = enrollment.state().namespaces().records();

@@ -1,4 +1,4 @@
-/** Namespaces, with their CAs, join tokens and identities, and their deletion. */
+/** Teams and namespaces, with their CAs, join tokens, identities and incidents, and the deletion of namespaces. */
 @NullMarked
 package io.rollcall.server.tenant;
 

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread, and starts those of
- * idle namespaces. Also reports damaged namespaces. Thread-safe.
+ * Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread. Also starts the
+ * deletion of throwaway namespaces that have become idle, and raises the alarm for damaged namespaces. Thread-safe.
  */
 public final class DeletionService implements Reloadable, AutoCloseable {
     private static final Duration DAMAGE_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -70,7 +70,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
      * Stops serving the namespaces that are being deleted or have a damaged record. All other records of namespaces
      * must already have been loaded, so that their damage is known.
      *
-     * @param otherKinds the records that are deleted with a namespace, in addition to its blocks
+     * @param otherKinds the other kinds of records that are deleted with a namespace, besides its blocked certificates
      * @throws IOException if the store is unreadable or corrupt
      */
     public DeletionService(
@@ -110,7 +110,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
      * @param roles the roles of accounts and API tokens
      */
     public void start(NamespaceRecords roles, SharedExecutors threads) {
-        // The roles are removed first, so that the namespace's administrators cannot add another block.
+        // The roles are removed first. The namespace's administrators could otherwise block another certificate after
+        // the blocks have been removed.
         List<NamespaceRecords> records =
                 Stream.concat(Stream.of(roles), kinds.stream()).toList();
         thread.execute(() -> pollWhilePending(records));
@@ -141,7 +142,10 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         return deleter;
     }
 
-    /** Returns the time until which the audit events under a name may belong to another tenant (I1), if any may. */
+    /**
+     * Returns the time up to which the audit events under this name may belong to an earlier namespace, or empty if
+     * none can. The name's current users must not see those events (I1).
+     */
     public Optional<Instant> deletedUntil(NamespaceName name) {
         return deletions.deletedUntil(name);
     }
@@ -167,7 +171,10 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 subject -> damaged.containsKey(subject.namespace().orElseThrow()));
     }
 
-    /** The last poll finds nothing, and clears the acknowledgments. The worker then sleeps until a deletion begins. */
+    /**
+     * Polls once, and schedules the next poll for when a deletion is pending. One more poll follows the end of the last
+     * deletion, and withdraws this gateway's acknowledgment of it.
+     */
     private void pollWhilePending(List<NamespaceRecords> records) {
         CompletableFuture<?> next = deletions.whenPending();
         try {
@@ -206,7 +213,10 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         }
     }
 
-    /** A peer that has not seen the deletion could still forward a call from the deleted namespace into the next one. */
+    /**
+     * Returns whether all other gateways have seen the deletion. Until then, one of them could forward a call of the
+     * deleted namespace, which would reach a new namespace of the same name.
+     */
     private boolean isAcknowledged(NamespaceDeletion deletion) {
         return havePeersPublished(deletion.id());
     }
@@ -218,8 +228,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
 
     private void complete(NamespaceName name, List<NamespaceRecords> records)
             throws IOException, ExecutionException, TimeoutException, InterruptedException {
-        // Read the revision before the record. If another gateway completes the deletion afterwards, any data of the
-        // name's next user has a later revision, and the erasure is refused.
+        // Read the revision before the deletion record. Another gateway may complete the deletion right afterward, and
+        // a new namespace may take the name. Its data then has a later revision, so the erasure below is refused.
         long revision = registry.revision(name);
         NamespaceDeletion deletion = deletions.refresh(name).orElse(null);
         if (deletion == null || deletion.isComplete() || !isAcknowledged(deletion)) {

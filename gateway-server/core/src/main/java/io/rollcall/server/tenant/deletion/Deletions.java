@@ -49,8 +49,9 @@ final class Deletions {
     private final Map<NamespaceName, Ended> ended = new ConcurrentHashMap<>();
 
     /**
-     * With etcd, a gateway's audit log outlives a restore. Any name may have had another tenant after the backup, so
-     * the earlier events are hidden like those of a deleted namespace (I1).
+     * The time of the last restore, if any. With etcd, each gateway keeps its audit log across a restore, and any name
+     * may have belonged to another tenant between the backup and the restore. The events before this time are therefore
+     * hidden, like those of a deleted namespace (I1).
      */
     private final Optional<Instant> restoredAt;
 
@@ -87,7 +88,8 @@ final class Deletions {
     }
 
     /**
-     * Also applies a deletion that is already complete, which this gateway may have missed while it was disconnected.
+     * Stops serving the name, unless this gateway has already handled the deletion. This also applies to a deletion
+     * that is already complete, because this gateway may have missed it while it was disconnected.
      */
     private synchronized void apply(NamespaceDeletion deletion) {
         NamespaceName name = new NamespaceName(deletion.namespace());
@@ -118,7 +120,10 @@ final class Deletions {
         }
     }
 
-    /** The revisions of another registry are not comparable, and those of a damaged namespace are unknown. */
+    /**
+     * Returns whether the erasure has reached this gateway's registry. Also returns true if the revisions cannot be
+     * compared, because the erasure happened in another registry, or the namespace is damaged.
+     */
     private boolean hasReached(NamespaceName name, Completion completion) {
         return !completion.registry().equals(registry.id())
                 || registry.revision(name) >= completion.revision()
@@ -139,7 +144,10 @@ final class Deletions {
         return Set.copyOf(pending.keySet());
     }
 
-    /** Returns a future that completes when a deletion is pending. Only the worker may call this. */
+    /**
+     * Returns a future that completes when a deletion is pending. Only the thread of the {@link DeletionService} may
+     * call this method.
+     */
     synchronized CompletableFuture<?> whenPending() {
         if (pending.isEmpty()) {
             begun = new CompletableFuture<>();

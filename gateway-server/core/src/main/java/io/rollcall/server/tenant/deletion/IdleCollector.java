@@ -39,8 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the {@link IdleRule} to the throwaway namespaces that this gateway owns. No transaction covers both the
- * registry and the records, so a deletion takes three steps (E7):
+ * Deletes the throwaway namespaces that this gateway owns once the {@link IdleRule} finds them idle. A node may
+ * register or enroll at that very moment, and no transaction covers both the registry and the namespace's record. A
+ * deletion therefore takes three steps (E7):
  *
  * <ol>
  *   <li>The owner marks the namespace's record as closing. A gateway that has the mark admits no node.
@@ -48,19 +49,29 @@ import org.slf4j.LoggerFactory;
  *   <li>The owner either deletes the marked record, or removes the mark.
  * </ol>
  *
- * <p>Timers are only in memory. A new owner therefore removes the mark before it admits a node, which makes a late
- * deletion by the previous owner fail. Only the thread of the {@link DeletionService} may use this class.
+ * <p>The idle timers are kept only in memory, so they restart after a takeover. A new owner therefore removes an
+ * existing mark before it admits a node. That changes the record, so a late deletion by the previous owner fails.
+ *
+ * <p>Only the thread of the {@link DeletionService} may use this class.
  */
 final class IdleCollector {
     private static final Logger log = LoggerFactory.getLogger(IdleCollector.class);
 
-    /** Each step writes to the store, and the deletions that users request share the thread (I4). */
+    /**
+     * Limits the writes to the store in one sweep, because deletions that users request wait for the same thread (I4).
+     */
     private static final int MAX_STEPS_PER_SWEEP = 32;
 
-    /** A gateway that never acknowledges the mark must not keep nodes out. */
+    /**
+     * How long to wait for the other gateways to acknowledge a mark. A marked namespace refuses nodes, so the deletion
+     * is abandoned after this time.
+     */
     private static final Duration MAX_CLOSING_TIME = Duration.ofSeconds(30);
 
-    /** A deletion record keeps one entry per name, so varying names could displace the entry of a user. */
+    /**
+     * The user name under which all idle deletions are recorded. A deletion record keeps one entry per user, for a
+     * limited number of users. If this name varied, idle deletions could push out the entries of real users.
+     */
     private static final String DELETED_BY = "the gateway (idle)";
 
     private static final long WAIT_SECONDS = 10;
@@ -76,10 +87,15 @@ final class IdleCollector {
     /** By the namespace's ID. */
     private final Map<String, Timer> timers = new HashMap<>();
 
-    /** Both times are monotonic, so that a step of the wall clock cannot shorten the idle time. */
+    /**
+     * The idle timer of one namespace. Both times are monotonic, so that a jump of the wall clock cannot shorten the
+     * idle time.
+     */
     private record Timer(Observation last, long observedAt, long startedAt) {}
 
-    /** @param isAcknowledged whether all other gateways have published one of their {@link #marks} */
+    /**
+     * @param isAcknowledged returns whether all other gateways have received the mark with an ID from {@link #marks}
+     */
     IdleCollector(
             BasePart base,
             EnrollmentState enrollment,
@@ -94,7 +110,8 @@ final class IdleCollector {
         this.isAcknowledged = isAcknowledged;
         clock = base.clock();
         ticker = base.ticker();
-        // The record is removed shortly before the registry stops serving the namespace.
+        // A namespace without a record also refuses registrations, because a deletion removes the record shortly before
+        // the registry stops serving the namespace.
         registry.refuseRegistrations(name -> enrollment
                 .namespaces()
                 .records()
@@ -125,7 +142,7 @@ final class IdleCollector {
                 owned.add(record.id());
                 Verdict verdict = observe(record, nodes);
                 if (verdict != Verdict.UNKNOWN && markOf(record).isPresent()) {
-                    due.add(0, record); // A closing namespace refuses nodes, so it must not wait.
+                    due.add(0, record); // Goes first, because it refuses nodes until it is handled.
                 } else if (verdict == Verdict.DELETE) {
                     due.add(record);
                 }
@@ -166,7 +183,7 @@ final class IdleCollector {
                 seen, Duration.ofNanos(now - startedAt), namespace.idleTime().orElseThrow());
     }
 
-    /** @param since null removes the mark */
+    /** Marks the namespace as closing since the given time, or removes the mark if the time is null. */
     private NamespaceRecord mark(NamespaceRecord record, @Nullable Instant since) throws IOException {
         NamespaceRecord next =
                 record.with(Objects.requireNonNull(record.issued()).withClosingSince(since));
@@ -197,7 +214,8 @@ final class IdleCollector {
 
     private void awaitChangesInProgress(NamespaceRegistry nodes)
             throws ExecutionException, TimeoutException, InterruptedException {
-        // This command changes nothing. Its reply follows the earlier commands, and confirms the ownership.
+        // Submit a command that changes nothing. Its reply shows that all earlier commands have been applied, and that
+        // this gateway still owns the namespace.
         nodes.submit(Draft::state).get(WAIT_SECONDS, TimeUnit.SECONDS);
         if (!registry.freshness().catchUp().get(WAIT_SECONDS, TimeUnit.SECONDS)) {
             throw new TimeoutException("this gateway may have missed an enrollment or a renewal");

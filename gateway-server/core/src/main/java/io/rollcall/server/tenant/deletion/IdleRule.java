@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a throwaway namespace is deleted (E7). These functions perform no I/O and read no clock. With an idle
- * time of one hour, and certificates that last until 18:00:
+ * Decides whether a throwaway namespace has been idle for long enough to be deleted (E7). These functions perform no
+ * I/O and read no clock. For example, with an idle time of one hour, and certificates that last until 18:00:
  *
  * <pre>
  *   at 12:00                             the namespace is deleted
@@ -31,12 +31,15 @@ import java.util.stream.Collectors;
  * </pre>
  */
 public final class IdleRule {
-    /** After a longer gap between observations, the gateway may have been paused, and unreachable for the nodes. */
+    /**
+     * A longer gap between two observations restarts the timer, because the gateway may have been paused, and nodes
+     * could not have reached it.
+     */
     static final Duration MAX_GAP = Duration.ofSeconds(30);
 
     private IdleRule() {}
 
-    /** The first reason that keeps the namespace, or else {@code DELETE}. */
+    /** The reason to keep the namespace, or {@code DELETE} if there is none. The first reason that applies wins. */
     enum Verdict {
         UNKNOWN,
         IN_USE,
@@ -94,9 +97,12 @@ public final class IdleRule {
     }
 
     /**
-     * Returns whether the namespace has been idle throughout the gap between two observations. If not, its timer
-     * restarts. A lease that began and ended within the gap leaves an ended session, and a takeover starts a branch.
-     * A reset or a retirement also restarts the timer, so that a mistaken one does not cause an immediate deletion.
+     * Returns whether the namespace has been idle for the whole time between two observations. If not, its timer
+     * restarts.
+     *
+     * <p>Activity in between leaves a trace in the state: a session that has come and gone is among the ended sessions,
+     * and a takeover starts a new branch. A reset or the retirement of a member also restarts the timer, so that a
+     * mistaken one does not cause an immediate deletion.
      */
     static boolean hasStayedIdle(Observation before, Observation after, Duration gap) {
         NamespaceState earlier = before.cluster().state();
@@ -123,13 +129,16 @@ public final class IdleRule {
         return idleFor.compareTo(idleTime) < 0 ? Verdict.WAITING : Verdict.DELETE;
     }
 
-    /** Returns a few sentences on what keeps a throwaway namespace, or empty for any other namespace. */
+    /**
+     * Returns a few sentences that explain why a throwaway namespace has not been deleted yet, or empty if the
+     * namespace is not a throwaway namespace.
+     */
     public static Optional<String> explain(
             ClusterHealth cluster, ManagedNamespace namespace, EnrollmentState enrollment, Instant now) {
         return namespace.idleTime().map(time -> explain(Observation.of(cluster, namespace, enrollment, now), time));
     }
 
-    /** Omits the remaining time, which only the namespace's owner knows. */
+    /** The text omits the time until the deletion, because only the namespace's owner has the timer. */
     private static String explain(Observation seen, Duration idleTime) {
         String state =
                 switch (decide(seen, Duration.ZERO, idleTime)) {

@@ -31,7 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts deletions, and keeps a name from being used again while anything of its last user remains. Thread-safe. */
+/**
+ * Starts the deletion of namespaces, and keeps a name from being used again while any data of the previous namespace
+ * remains. Thread-safe.
+ */
 public final class NamespaceDeleter {
     private static final long WAIT_SECONDS = 10;
 
@@ -100,7 +103,9 @@ public final class NamespaceDeleter {
      */
     public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
         if (!configured.contains(name)) {
-            // These records are replaced first. A damaged revocation is discarded only once the deletion is stored.
+            // The deletion must replace these two records, so damaged ones are discarded first. Other damaged records,
+            // such as a revocation, are discarded only after the deletion is stored, when they no longer protect
+            // anything.
             damaged.discard(name, EnumSet.of(Kind.NAMESPACE, Kind.NAMESPACE_DELETION));
         }
         NamespaceDeletion previous = deletions.refresh(name).orElse(null);
@@ -124,7 +129,8 @@ public final class NamespaceDeleter {
         if (!withData().containsKey(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
-        // A damaged record that was discarded still has its place in a team.
+        // The namespace has no record. If that is because a damaged record was discarded above, the name still counts
+        // toward its team's maximum, and must be removed there.
         Administrator whileAbsent = by.requiring(Change.check(Kind.NAMESPACE, name.value(), null));
         namespaces.teams().removeNamespace(name.value(), (team, changes) -> {
             NamespaceDeletion deletion = NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
@@ -176,7 +182,10 @@ public final class NamespaceDeleter {
         return conditions;
     }
 
-    /** Like {@link #requireUnused}, but lets external trust adopt the data of a namespace that has left the file. */
+    /**
+     * Like {@link #requireUnused}, but accepts a name that still has data. A namespace with an external CA can then
+     * keep its nodes when it moves from the configuration file to the API.
+     */
     public List<Change> requireAvailable(NamespaceName name) throws IOException, ChangeRefusedException {
         requireNotConfigured(name, "; choose another name");
         deletions.refresh(name);
@@ -219,8 +228,9 @@ public final class NamespaceDeleter {
     }
 
     /**
-     * Returns whether the name has registry data while this gateway is not known to be current. That data may belong
-     * to a namespace that was deleted in the meantime, because the records arrive on separate watches.
+     * Returns whether the name has data in the registry while this gateway's state may be outdated. The gateway
+     * receives each kind of record on a separate watch, so it can learn of a new namespace before it learns that the
+     * previous one of that name was deleted. The data may then belong to the deleted namespace.
      */
     boolean mayHaveMissedADeletion(NamespaceName name) {
         return !registry.freshness().age().isZero() && registry.withData().containsKey(name);

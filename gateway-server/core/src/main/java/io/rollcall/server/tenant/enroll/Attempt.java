@@ -24,9 +24,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The known facts about one request for credentials, for its audit record and the identity that it enrolls. Until a
- * proof has been verified, the record names no namespace, so that unauthenticated clients cannot write to a tenant's
- * audit log. Used by one thread.
+ * Collects the facts about one request for credentials, for use in its audit record and in the identity that it
+ * enrolls. Until the request's proof has been verified, the audit record names no namespace, so that unauthenticated
+ * clients cannot write to a tenant's audit log. Used by one thread.
  */
 final class Attempt {
     private final String address;
@@ -52,15 +52,18 @@ final class Attempt {
         return key;
     }
 
-    /** Records that the request has a genuine proof for the namespace, although the proof may no longer be usable. */
+    /**
+     * Records that the request has a genuine proof for the namespace. The request can still be refused, for example
+     * because its join token has expired.
+     */
     void provenFor(ManagedNamespace proven, String currentVersion) {
         namespace = proven;
         version = currentVersion;
     }
 
     /**
-     * Returns the identity that this proven request enrolls with either a join token or a pod. The identity starts with
-     * the current version, so that an enrollment needs only one write.
+     * Returns the identity to store for this request, which has either a join token or a pod. The identity already has
+     * the current {@linkplain Rollout version}, which saves a second write after the enrollment.
      */
     EnrolledIdentity newIdentity(IdentityName name, @Nullable JoinTokenRecord token, @Nullable Pod pod, Instant now) {
         ManagedNamespace proven = Objects.requireNonNull(namespace);
@@ -101,7 +104,10 @@ final class Attempt {
         return namespace == null ? null : new NamespaceName(namespace.name());
     }
 
-    /** Keeps a refusal for the join token and the node of a genuine proof. */
+    /**
+     * Saves the refusal as the last one of the request's join token and node, so that operators can see it. Applies
+     * only to a request with a genuine proof.
+     */
     void remember(EnrollmentRefusedException refused, LastRefusals refusals, Instant now) {
         NamespaceName proven = namespace();
         String message = String.valueOf(refused.getMessage());

@@ -44,11 +44,13 @@ record CredentialIssuer(
         String version = version(namespace);
         Instant now = clock.instant();
         Authority authority = namespace.signing(now);
-        // The ID or the namespace is kept for only one lifetime after the stored renewal (E6, E7).
+        // An ephemeral ID or a throwaway namespace is kept for only one lifetime after the renewal that was stored (E6,
+        // E7). The certificate must not outlast that, so its lifetime counts from the stored time.
         Instant start = namespace.storesRenewalsOf(identity) ? Comparators.min(now, identity.renewedAt()) : now;
         Instant expiry = start.plus(namespace.settings().lifetimeOf(identity));
         if (authority.retiresAt() != null) {
-            expiry = Comparators.min(expiry, authority.retiresAt()); // The lifetime was raised during the rotation.
+            // No certificate may outlast its CA, which could happen if the lifetime was raised during a rotation.
+            expiry = Comparators.min(expiry, authority.retiresAt());
         }
         SigningKeys.Signed signed =
                 signer(namespace, authority).sign(config.get(), identity, request.key(), now, expiry);

@@ -27,8 +27,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles each request on the enrollment port: verifies its proof, determines the identity, and issues credentials.
- * The renewal of a known key reads only memory, so it works while the store is down, unless the gateway is behind (R2)
- * or the renewal {@linkplain ManagedNamespace#storesRenewalsOf must be stored}. Thread-safe.
+ * Thread-safe.
+ *
+ * <p>The renewal of a known key normally reads only memory, so it works while the store is down. It fails if this
+ * gateway is known to have missed changes (R2), or if the renewal {@linkplain ManagedNamespace#storesRenewalsOf must be
+ * stored}.
  */
 public record Enroller(
         EnrollmentState state,
@@ -100,7 +103,11 @@ public record Enroller(
         return issuer.issue(proven.namespace(), identity, request);
     }
 
-    /** This check follows the write, so a request that passes it is visible to the owner's last check (E7). */
+    /**
+     * Refuses the request if the namespace is about to be deleted as idle. Call this method after the enrollment or
+     * renewal has been stored. If the namespace is not closing by then, its owner will see that write in its last
+     * check, and will keep the namespace (E7).
+     */
     private void requireNotClosing(ManagedNamespace namespace) throws EnrollmentRefusedException {
         if (state.namespaces()
                 .find(namespace.name())
@@ -112,8 +119,9 @@ public record Enroller(
     }
 
     /**
-     * Finds the join token or the identity behind a request that is not recent, so that the status can name the wrong
-     * clock. The request may be a replay, so this reads only memory, and has no effect on the reply.
+     * Finds the join token or the identity of a request whose time is too far off, so that operators can see which node
+     * has a wrong clock. The request may also be a replay by an attacker, so this method reads only memory, and has no
+     * effect on the reply.
      */
     private void attribute(ManagedNamespace namespace, Proof proof, Attempt attempt) {
         if (proof instanceof JoinProof join) {
@@ -159,7 +167,8 @@ public record Enroller(
         if (identity.isEmpty()) {
             requireCurrentState();
             if (limits.mayLookUp()) {
-                // The key may have just enrolled elsewhere, and a gateway notices only after seconds that it lost etcd.
+                // Read the store before refusing the key. It may just have enrolled at another gateway, and this
+                // gateway needs a few seconds to notice that it no longer receives changes from etcd.
                 namespace = state.namespaces().findLatest(name);
                 if (namespace.isPresent()) {
                     state.identities().findLatest(namespace.get().ref(), claimed);
@@ -176,7 +185,8 @@ public record Enroller(
             String cause = known.isPresent()
                     ? "the identity was removed"
                     : "the gateway was restored, or the identity or its namespace was removed";
-            // An unproven request must not put a tenant's name into the audit log (I1).
+            // The message has a placeholder instead of the namespace's name. It is written to the audit log, and a
+            // request without a valid proof must not put a tenant's name there (I1).
             throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": " + cause + "; "
                     + IdentityRules.readmissionAdvice("NAMESPACE", claimed));
         }
@@ -215,8 +225,9 @@ public record Enroller(
     }
 
     /**
-     * Refuses the token of another workload before {@link #accept}, so that the request uses neither the tenant's
-     * limits nor its audit log.
+     * Enrolls or renews a pod. Any workload in the Kubernetes cluster can send a signed token, so the token is checked
+     * against the rule before {@link #accept}. Other workloads thus cannot use up the tenant's limits, or write to its
+     * audit log.
      */
     private Proven pod(String name, String serviceAccountToken, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
@@ -226,7 +237,8 @@ public record Enroller(
             namespace = state.namespaces().find(name).orElseThrow(PodEnrollment::unverified);
             token = podEnrollment.verify(namespace, serviceAccountToken);
         } catch (EnrollmentRefusedException refusal) {
-            // A refusal is final, but the rule may just have been stored at another gateway.
+            // A pod does not retry after this refusal. Its rule may just have been stored at another gateway, so read
+            // the store and verify the token again.
             requireCurrentState();
             if (!limits.mayLookUp()) {
                 throw refusal;
@@ -251,7 +263,10 @@ public record Enroller(
         return state.namespaces().find(name).flatMap(namespace -> state.tokens().find(namespace.ref(), secret));
     }
 
-    /** Continues with a request whose proof is genuine. Only such a request may learn about the namespace. */
+    /**
+     * Attributes a request to its namespace, and checks that this gateway can issue credentials for it. Call this
+     * method only after the proof has been verified, because its refusals reveal that the namespace exists.
+     */
     private void accept(ManagedNamespace namespace, Attempt attempt) throws EnrollmentRefusedException {
         attempt.provenFor(namespace, issuer.version(namespace));
         if (!isServed.test(namespace)) {
@@ -260,7 +275,10 @@ public record Enroller(
         issuer.requireCanIssue(namespace);
     }
 
-    /** A gateway that has lost its store cannot enroll, and cannot confirm that a key or a token does not exist. */
+    /**
+     * Makes the client retry if this gateway has lost contact with its store. The gateway then cannot store an
+     * enrollment, and cannot be sure that an unknown key or token does not exist.
+     */
     private void requireCurrentState() throws EnrollmentRefusedException {
         if (!freshness.age().isZero()) {
             throw Reason.UNAVAILABLE.because("this gateway has lost contact with its store; retry later");

@@ -163,7 +163,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Must be called before the ports present a certificate. Blocks on the store if its CA has changed.
+     * Checks a server certificate, and must be called before the ports present it. If the certificate has another CA
+     * than the previous one, this method blocks while it accesses the store.
      *
      * @throws IllegalArgumentException if enrolled nodes could not verify the certificate
      */
@@ -198,7 +199,10 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         served.releaseDeleted();
     }
 
-    /** Renewals and reports change the same records, so concurrent writes would conflict. */
+    /**
+     * Stores the pending renewal times and installed versions. Both change the records of identities, so the lock keeps
+     * their writes from conflicting.
+     */
     private void flush() {
         synchronized (writer) {
             state.renewals().flush();
@@ -274,7 +278,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     @Override
     public void configure(GatewayConfig changed) {
-        // The master key is read only at startup. A file without one may also lack the addresses that nodes need.
+        // The master key is read only at startup, so this gateway keeps issuing credentials even if the changed file no
+        // longer names one. Such a file may also lack the public addresses that nodes need, so the previous addresses
+        // are kept.
         if (issuing.isEmpty() || changed.get(Setting.MASTER_KEY_FILE).isPresent()) {
             config = changed;
         } else {

@@ -27,12 +27,15 @@ record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, AtomicLongM
         void run() throws IOException;
     }
 
-    /** Records an enrollment durably, and only then stores it. If the write fails, a second record reports the failure. */
+    /**
+     * Writes an enrollment to the audit log, and only then to the store. If the store's write fails, a second audit
+     * record reports the failure.
+     */
     void enroll(Attempt attempt, Write write) throws IOException {
         record(() -> event(attempt), write);
     }
 
-    /** Like {@link #enroll}, for an identity that the gateway forgets without an administrator. */
+    /** Like {@link #enroll}, but records that the gateway has automatically deleted an identity. */
     void forget(EnrolledIdentity identity, String cause, Write write) throws IOException {
         String namespace = identity.namespace().name();
         Supplier<AuditEvent> event = () -> AuditEvent.of(clock.instant(), AuditEvent.Kind.IDENTITY_FORGOTTEN)

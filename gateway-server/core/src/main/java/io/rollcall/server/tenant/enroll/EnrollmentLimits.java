@@ -31,21 +31,33 @@ import java.util.function.Function;
 
 /** Keeps one node or one tenant from using up the enrollment port or the store (I4). Thread-safe. */
 final class EnrollmentLimits {
-    /** Enough for 30-second credentials, and for several processes that share one key. */
+    /** The limit for each identity. It is enough for 30-second credentials, even if several processes share one key. */
     private static final Rate PER_IDENTITY = new Rate(20, 1);
 
-    /** Also applies to a token that is used up, whose holder could otherwise cause unlimited reads of the store. */
+    /**
+     * The limit for each join token. It also applies to a token that is used up, whose holder could otherwise cause
+     * unlimited reads of the store.
+     */
     private static final Rate PER_TOKEN = new Rate(200, 100);
 
-    /** Any client can request an unknown token, so few such requests may read the store. */
+    /**
+     * The gateway-wide limit on reading the store for an unknown token, key or rule. It is low, because any
+     * unauthenticated client can cause such a read.
+     */
     private static final Rate LOOKUPS = new Rate(10, 2);
 
-    /** The writes of a team's namespace that do not compete with floods in the team's other namespaces. */
+    /**
+     * Up to this rate, a team's namespace can write even while the team's other namespaces flood the port. See
+     * {@link #startWrite}.
+     */
     private static final Rate GUARANTEED_WRITES = new Rate(10, 1);
 
     private static final int BURST_SECONDS = 5;
 
-    /** Fewer than the threads that one network may use, so that other renewals never wait for the store. */
+    /**
+     * The maximum number of requests that may wait for the store at once. The port gives each client network more
+     * threads than this, so a slow store never blocks the renewals that need no write.
+     */
     private static final int MAX_WRITERS = 32;
 
     private static final int MAX_WRITERS_PER_TENANT = 16;
@@ -81,8 +93,9 @@ final class EnrollmentLimits {
     }
 
     /**
-     * Returns whether an outdated client should renew now. Such renewals get half of the namespace's rate, so that
-     * enrollments and due renewals continue. A client that has to wait causes no TLS handshake.
+     * Returns whether a client with outdated addresses or CAs should be asked to renew now. These early renewals may
+     * use only half of the namespace's rate, which leaves room for enrollments and regular renewals. The limit applies
+     * before the client is asked, so a client that has to wait causes no TLS handshake.
      */
     boolean mayRequestRenewal(EnrolledIdentity identity) {
         Ref namespace = identity.namespace();
@@ -91,7 +104,10 @@ final class EnrollmentLimits {
                 && tryConsume(namespace.key("outdated"), new Rate(rate * BURST_SECONDS, rate));
     }
 
-    /** Counts a pod's key before it is stored. No join token limits these keys, and a cluster can invent pods. */
+    /**
+     * Counts a pod's new key before it is stored. Pods need their own limit, because they use no join token with a
+     * maximum number of uses, and a Kubernetes cluster can sign tokens for any number of invented pods.
+     */
     void countPodKey(Ref namespace, IdentityName node) throws EnrollmentRefusedException {
         require(namespace.key("key/" + node), PER_IDENTITY, node + " has enrolled a new key too often");
         requireWriteRate(namespace, "new keys");
@@ -109,7 +125,10 @@ final class EnrollmentLimits {
         require(token.namespace().key(token.id()), PER_TOKEN, "the join token was presented too often");
     }
 
-    /** Counts by the pod's uid, so that a deleted pod's token cannot use up the limit of its successor. */
+    /**
+     * Counts a pod's attempt to enroll. The limit applies to the pod's uid instead of its name, so that the token of a
+     * deleted pod cannot use up the limit of the pod that replaces it.
+     */
     void countPodEnrollment(Ref namespace, Pod pod) throws EnrollmentRefusedException {
         require(namespace.key("pod/" + pod.uid()), PER_IDENTITY, "pod " + pod.name() + " has enrolled too often");
     }
@@ -120,8 +139,11 @@ final class EnrollmentLimits {
     }
 
     /**
-     * Counts a request that waits for the store, until the permit is closed. A team can have more namespaces than
-     * writers, so all its busy namespaces share one payer, which leaves a quarter of the writers to the others.
+     * Reserves one of the limited places for requests that wait for the store, until the permit is closed.
+     *
+     * <p>A team can have more namespaces than places, so a limit per namespace would not stop a few busy namespaces
+     * from taking them all. The namespaces that exceed {@link #GUARANTEED_WRITES} are therefore charged together, as
+     * one payer. The pool leaves a quarter of the team's places to its other namespaces.
      */
     FairPool.Permit startWrite(Ref namespace) throws EnrollmentRefusedException {
         Tenant tenant = tenants.of(namespace.name());
@@ -131,7 +153,7 @@ final class EnrollmentLimits {
                 .orElseThrow(() -> Reason.TOO_MANY_REQUESTS.because("too many nodes are enrolling; retry shortly"));
     }
 
-    /** Returns at most {@code max} of each tenant's items, which its namespaces contribute in turns. */
+    /** Selects at most {@code max} items per tenant. A team's namespaces take turns to contribute one item each. */
     <T> List<T> limitPerTenant(Map<String, List<T>> byNamespace, int max) {
         TenantQueue<Map.Entry<String, Iterator<T>>> turns = new TenantQueue<>();
         byNamespace.forEach((name, items) -> turns.add(tenants.of(name), Map.entry(name, items.iterator())));
@@ -148,7 +170,10 @@ final class EnrollmentLimits {
         return selected;
     }
 
-    /** Leaves space beyond the live nodes for operators, readers, and nodes that are offline or revoked. */
+    /**
+     * Returns the maximum number of enrolled identities. It exceeds the quota of live nodes, to leave room for
+     * operators, readers, and nodes that are offline or revoked.
+     */
     long maxIdentities(Ref namespace) {
         return quotasOf(namespace).registry().nodes() + 1_000L;
     }

@@ -26,14 +26,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for credentials, whose signature proves that the sender has the private key. The request's proof limits
- * which identity it can get (E1).
+ * A request for credentials. Its signature shows that the sender has the private key. Its {@link Proof}, such as a join
+ * token, determines which identity that key can get (E1).
  *
  * @param namespace a valid namespace name, which need not exist
  * @param secondsAhead how far the request's time is ahead of the gateway's clock; negative if it is behind
  * @param machineName a valid {@link MachineName}, or null if the request has none
- * @param installedVersion the {@linkplain Rollout version} that the client has now, or null if the reply counts as
- *     installed
+ * @param installedVersion the {@linkplain Rollout version} of the addresses and CAs that the client has installed. If
+ *     this is null, the gateway assumes that the client will install the version in the reply.
  */
 public record EnrollmentRequest(
         PublicKey key,
@@ -53,7 +53,7 @@ public record EnrollmentRequest(
     /** The reason why the key should get credentials. */
     public sealed interface Proof {}
 
-    /** @param identity the unverified identity that the sender had before and must keep, or null if it had none */
+    /** @param identity the identity that the sender claims to have had before and must keep, or null if it had none */
     public record JoinProof(
             JoinToken.Secret secret, @Nullable IdentityName identity) implements Proof {}
 
@@ -104,7 +104,8 @@ public record EnrollmentRequest(
     }
 
     private static JWSObject parseJws(String body) throws EnrollmentRefusedException {
-        // Parsing the header also decodes and validates the key in it, at a cost that the sender chooses (I4).
+        // Check the length first. Parsing the header also validates the key in it, so a sender could waste CPU time
+        // with a huge key (I4).
         if (body.indexOf('.') > MAX_HEADER_LENGTH) {
             throw malformed("the encoded header is longer than " + MAX_HEADER_LENGTH + " characters");
         }

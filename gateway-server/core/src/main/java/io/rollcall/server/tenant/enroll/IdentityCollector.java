@@ -37,8 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets identities without an administrator (E6). It never forgets one that is revoked, holds a lease, or may have an
- * unexpired certificate. The other identities are <em>unused</em> if they are ephemeral or their key has expired.
+ * Deletes (forgets) enrolled identities that are no longer used, so that their node IDs become free without an
+ * administrator (E6). An identity is never forgotten while it is revoked, holds a lease, or may have an unexpired
+ * certificate. Any other identity is <em>unused</em> if it is ephemeral, or if its key has expired.
  *
  * <pre>
  *   unused identity                                         is forgotten
@@ -48,8 +49,11 @@ import org.slf4j.LoggerFactory;
  *   not ephemeral                                           when its place is needed
  * </pre>
  *
- * <p>The third row exists because a cluster that has lost the gateway looks like one that has crashed. A renewal of an
- * ephemeral identity changes its record, so a deletion that races with a renewal at any gateway fails. Thread-safe.
+ * <p>The third row exists because a cluster that has lost the gateway looks like one that has crashed, and its nodes
+ * may return.
+ *
+ * <p>Each renewal of an ephemeral identity changes its record. If a renewal at any gateway races with a deletion, the
+ * deletion therefore fails. Thread-safe.
  */
 public final class IdentityCollector {
     private static final Logger log = LoggerFactory.getLogger(IdentityCollector.class);
@@ -57,7 +61,7 @@ public final class IdentityCollector {
     /** The time that nodes get to return after an outage. Clients retry a renewal at least once a minute. */
     private static final long RETURN_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /** The limit per tenant and sweep, because all tenants share the thread (I4). */
+    /** The maximum number of identities to forget per tenant and sweep, because all tenants share the thread (I4). */
     private static final int MAX_DELETIONS = 200;
 
     private final EnrollmentState state;
@@ -74,8 +78,11 @@ public final class IdentityCollector {
     private Map<String, Sighting> sightings = Map.of();
 
     /**
-     * @param clusterSize the number of live nodes when the node was last active
-     * @param cutOffAt the last monotonic time at which fewer than half as many nodes were active
+     * What the sweeps have observed about the cluster of one ephemeral node.
+     *
+     * @param clusterSize the number of live nodes when this node was last active
+     * @param cutOffAt the last monotonic time at which fewer than half of {@code clusterSize} nodes were active, which
+     *     suggests that the cluster had lost the gateway
      */
     private record Sighting(int clusterSize, long cutOffAt) {}
 
@@ -88,7 +95,7 @@ public final class IdentityCollector {
         this.ticker = ticker;
     }
 
-    /** Nothing is forgotten before this call. */
+    /** Provides the registry, which shows whether a node holds a lease. No identity is forgotten before this call. */
     public void attach(Registry opened) {
         unavailableAt = ticker.read();
         registry = opened;
@@ -149,7 +156,10 @@ public final class IdentityCollector {
         return clock.instant().isAfter(expiry) && ticker.read() - unavailableAt > RETURN_NANOS;
     }
 
-    /** Forgets the ephemeral identities that are gone. Standbys only observe, so that they can continue as the owner. */
+    /**
+     * Forgets the ephemeral identities whose nodes are gone, in the namespaces that this gateway owns. In the other
+     * namespaces, it only records the sightings, so that it can continue after a takeover.
+     */
     synchronized void sweep() {
         Registry opened = Objects.requireNonNull(registry);
         if (opened.storeHealth().failure().isPresent()
@@ -172,7 +182,10 @@ public final class IdentityCollector {
         forgetUnused(limits.limitPerTenant(unused, MAX_DELETIONS));
     }
 
-    /** Returns the identities whose absence no outage could explain, and adds the new sightings to {@code latest}. */
+    /**
+     * Returns the identities whose nodes are gone, rather than cut off from the gateway together with their cluster.
+     * Also adds the new sightings to {@code latest}.
+     */
     private List<EnrolledIdentity> findGone(
             NamespaceState nodes, List<EnrolledIdentity> identities, Map<String, Sighting> latest) {
         long now = ticker.read();
@@ -183,7 +196,8 @@ public final class IdentityCollector {
         for (EnrolledIdentity identity : identities) {
             NodeId id = NodeId.of(identity.name().nodeId().orElseThrow());
             String key = identity.namespace().key(identity.key());
-            // After a restart, all of these identities may have belonged to one cluster.
+            // Without an earlier sighting, as after a restart of the gateway, the cluster's size is unknown. Assume
+            // that all of these identities belonged to it.
             Sighting before = sightings.getOrDefault(key, new Sighting(identities.size(), now));
             boolean isActive = nodes.node(id)
                     .filter(node -> node.status() == NodeStatus.ACTIVE)
@@ -229,7 +243,8 @@ public final class IdentityCollector {
     private void forget(EnrolledIdentity identity, String cause) throws IOException {
         Optional<Node> failed = node(identity).filter(node -> !node.isLive());
         audit.forget(identity, cause, () -> state.identities().delete(identity));
-        // The entry would otherwise appear under the next machine's name. If this fails, failed-retention removes it.
+        // Remove the failed node from the node list, where it would otherwise appear under the name of the next machine
+        // that gets its ID. If this command fails, the entry is removed after failed-retention.
         failed.map(node -> List.of(new LeaseVerdict(node.session(), LeaseVerdict.Kind.FORGET)))
                 .ifPresent(verdicts -> registryOf(identity)
                         .ifPresent(nodes -> nodes.submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))));

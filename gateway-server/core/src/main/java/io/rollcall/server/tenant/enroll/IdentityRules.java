@@ -7,7 +7,7 @@ import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** The rules for an identity that apply whichever proof a request has. */
+/** The checks of an identity that are the same for join tokens, pods and renewals. */
 public final class IdentityRules {
     private IdentityRules() {}
 
@@ -30,7 +30,10 @@ public final class IdentityRules {
         }
     }
 
-    /** These refusals are final. A key without such a record may only be missing from a restored store. */
+    /**
+     * Refuses a key that was revoked or replaced. Clients treat these refusals as final, so they require a record that
+     * says so. A key that has no record may only be missing because the store was restored.
+     */
     static void requireNotBlocked(EnrolledKey key) throws EnrollmentRefusedException {
         if (key.revoked()) {
             throw Reason.IDENTITY_REVOKED.because("this key of " + key.identity() + " was revoked, and stays blocked;"

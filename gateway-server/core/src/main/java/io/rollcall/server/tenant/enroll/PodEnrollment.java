@@ -31,7 +31,10 @@ record PodEnrollment(
         EnrollmentAudit audit,
         Clock clock) {
 
-    /** Returns the refusal of a token whose signature was not verified. It does not reveal which namespaces have a rule. */
+    /**
+     * Returns the refusal for a token whose signature could not be verified. The text is the same for all causes, so
+     * that it does not reveal which namespaces have a Kubernetes rule.
+     */
     static EnrollmentRefusedException unverified() {
         return Reason.KUBERNETES_TOKEN_REFUSED.because("the gateway cannot verify the service account token: the"
                 + " namespace does not exist or has no Kubernetes rule, or the rule's cluster has not signed the token;"
@@ -39,8 +42,9 @@ record PodEnrollment(
     }
 
     /**
-     * While the rule's keys are unavailable, its pods must retry instead of giving up. That reply reveals the rule, so
-     * only a caller that already knows the rule's service account receives it.
+     * Returns a retryable refusal if the gateway cannot fetch the rule's signing keys, so that pods do not give up.
+     * That refusal reveals that the namespace has a rule. It is therefore sent only if the token names the rule's
+     * service account, and any other caller gets the usual refusal.
      */
     private EnrollmentRefusedException unverified(String namespace, KubernetesRule rule, String token) {
         return !keys.areCurrent(namespace, rule) && TokenVerifier.claimsSubject(token, rule.subject())
@@ -132,8 +136,10 @@ record PodEnrollment(
     }
 
     /**
-     * A deleted pod's token stays valid until it expires. Kubernetes issues tokens only for a pod that exists, and two
-     * pods never have the same name at the same time, so the later token belongs to the later pod.
+     * Checks that the pod may replace the identity's current key. A deleted pod's token stays valid until it expires,
+     * and must not take the identity back from the pod's successor. Kubernetes issues tokens only for a pod that
+     * exists, and two pods never have the same name at the same time. The later token therefore belongs to the later
+     * pod.
      */
     private static void requireReplaceable(EnrolledIdentity previous, Pod pod) throws EnrollmentRefusedException {
         IdentityRules.requireNotRevoked(previous);
@@ -146,7 +152,8 @@ record PodEnrollment(
         boolean isCurrent = holder.uid().equals(pod.uid())
                 ? !pod.tokenIssuedAt().isBefore(holder.tokenIssuedAt())
                 : pod.tokenIssuedAt().isAfter(holder.tokenIssuedAt());
-        // The names differ only if an administrator has changed the rule.
+        // The times of the tokens are comparable only for pods of the same name. The names differ only if an
+        // administrator has changed the rule, and the new pod then takes over.
         if (!isCurrent && holder.name().equals(pod.name())) {
             throw Reason.KUBERNETES_TOKEN_REFUSED.because(previous.name() + " was enrolled with a newer token of "
                     + pod.name() + ", so this token belongs to a deleted pod or has been replaced");

@@ -27,7 +27,10 @@ public final class PublicEndpoint {
     private static final WatchedFiles.AlarmText NOT_RELOADED = new WatchedFiles.AlarmText(
             "the changed tls-ca file cannot be used", "nodes and join tokens receive the previous CA certificates");
 
-    /** Bounds the length of a digest, which every identity stores. */
+    /**
+     * The maximum number of CAs that a {@link #digest} names. It bounds the digest, which is stored with every
+     * identity.
+     */
     private static final int MAX_TRACKED_CAS = 8;
 
     private final Supplier<GatewayConfig> config;
@@ -66,7 +69,10 @@ public final class PublicEndpoint {
         return path;
     }
 
-    /** Sets the CA of the active server certificate, which nodes must keep even if it has left the file. */
+    /**
+     * Sets the CA of the active server certificate. Nodes need that CA to connect, so they keep receiving it even after
+     * it has been removed from {@code tls-ca}.
+     */
     void presenting(X509Certificate ca) {
         presented = ca;
     }
@@ -152,7 +158,10 @@ public final class PublicEndpoint {
                         .collect(Collectors.joining());
     }
 
-    /** Returns the text by which a {@link #digest} names a CA. Clients find a CA by its subject as well as its key. */
+    /**
+     * Returns the ID by which a {@link #digest} names a CA. The ID covers both the subject and the key, because a
+     * client needs both to match when it verifies a certificate.
+     */
     static String idOf(X509Certificate ca) {
         String content = ca.getSubjectX500Principal().getName() + KeyFingerprint.of(ca.getPublicKey());
         return "ca-"

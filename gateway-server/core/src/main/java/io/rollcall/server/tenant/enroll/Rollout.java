@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distributes changed addresses and CAs to the enrolled identities. Credentials carry a <em>version</em> of both, which
- * a client reports in a periodic health check on its existing connection:
+ * Distributes changes of the gateways' addresses and of the CAs to the enrolled identities. Issued credentials carry a
+ * <em>version</em>, which identifies the addresses and CAs that came with them. Each client reports its version in a
+ * periodic health check on its existing connection:
  *
  * <pre>
  *   the version is outdated ──► the reply requests a renewal, at a limited rate
@@ -49,12 +50,21 @@ public final class Rollout {
         this.clock = clock;
     }
 
-    /** Call this method before reading the addresses and CAs, so that older ones never get a newer version. */
+    /**
+     * Returns the current version. Call this method before reading the addresses and CAs for a reply. If they change in
+     * between, the client then gets an outdated version and renews again, instead of a current version with outdated
+     * content.
+     */
     public String version(ManagedNamespace namespace) {
         return namespace.caVersion(clock.instant()) + endpoint.digest();
     }
 
-    /** @throws IllegalArgumentException if the change replaces every address, so that one typo would cut off all nodes */
+    /**
+     * Checks that a changed configuration keeps at least one of the addresses to which enrolled nodes connect.
+     *
+     * @throws IllegalArgumentException if it replaces all of them at once, because one typo would then cut off all
+     *     nodes
+     */
     public void requireKeepsAnAddress(GatewayConfig changed) {
         if (changed.get(Setting.MASTER_KEY_FILE).isPresent()
                 && Collections.disjoint(endpoint.targets(), endpoint.targetsIn(changed))
@@ -79,7 +89,10 @@ public final class Rollout {
         return endpoint.enrollAddresses().stream().map(HostPort::toString).toList();
     }
 
-    /** Returns whether the version is current. No other is stored, so a client cannot cause repeated writes (I4). */
+    /**
+     * Returns whether the reported version is current, and if so, queues it to be stored. Outdated versions are never
+     * stored, so that a client cannot cause writes by alternating between versions (I4).
+     */
     boolean recordIfCurrent(ManagedNamespace namespace, EnrolledIdentity identity, String version) {
         boolean isCurrent = version.equals(version(namespace));
         if (isCurrent && !version.equals(identity.version())) {
@@ -100,7 +113,8 @@ public final class Rollout {
                     state.identities().put(stored.get(), stored.get().withVersion(report.version()));
                 }
             } catch (WriteConflictException e) {
-                unwritten.putIfAbsent(key, report); // A client that only renews would not report again for hours.
+                // Retry the write, because a client that reports only when it renews would not do so again for hours.
+                unwritten.putIfAbsent(key, report);
             } catch (IOException e) {
                 log.debug("Cannot store the version that {} has installed: {}", key, e.getMessage());
                 return;

@@ -20,10 +20,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Refuses a server certificate that enrolled nodes could not verify. Nodes receive a new CA in {@code tls-ca} while the
- * previous certificate stays active, and a refused reload is retried, so a change of the CA completes by itself. The
- * store records the accepted CA, so that a node that has missed a change cannot prevent a later restart. Used by one
- * thread at a time.
+ * Refuses a server certificate that enrolled nodes could not verify. Used by one thread at a time.
+ *
+ * <p>When an operator installs a certificate from a new CA, the gateway at first keeps the previous certificate, and
+ * distributes the new {@code tls-ca} to the nodes. It retries the reload, which succeeds once all nodes have that CA.
+ * The store then records the CA as accepted, so that a node that lacks it cannot prevent a later restart.
  */
 final class ServerChainGuard {
     private static final String KEY = "accepted";
@@ -52,7 +53,8 @@ final class ServerChainGuard {
                 .flatMap(setting -> config.get(setting).stream())
                 .map(address -> CharMatcher.is('.').trimTrailingFrom(address.host()))
                 .toList();
-        // A start has no previous certificate. One name is then enough, because the others may be other gateways'.
+        // A new certificate must be valid for every address for which the previous one was. At startup, there is no
+        // previous certificate. One matching address is then enough, because the others may belong to other gateways.
         boolean locksOutAll = !config.issuesServerCertificate()
                 && hosts.stream().noneMatch(names)
                 && state.enrolled(clock.instant()).findAny().isPresent();
@@ -63,13 +65,14 @@ final class ServerChainGuard {
             }
         }
         String id = PublicEndpoint.idOf(ca);
-        // An ordinary renewal must succeed while the store is unavailable.
+        // Read the store only if the CA has changed, so that an ordinary renewal of the server certificate succeeds
+        // while the store is unavailable.
         String stored = id.equals(acceptedCa) ? id : store.get(Kind.GATEWAY_CA, KEY);
         if (!id.equals(stored)) {
             if (!config.get(Setting.FORCE_TLS_CA).equals(Optional.of(id))) {
                 requireDistributed(id);
             }
-            // After a conflict, another gateway has recorded its own decision.
+            // A conflict is ignored, because it means that another gateway has just recorded the CA that it accepted.
             store.commit(List.of(new Change(Kind.GATEWAY_CA, KEY, stored, id)));
         }
         acceptedCa = id;

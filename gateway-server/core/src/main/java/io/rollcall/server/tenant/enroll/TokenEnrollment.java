@@ -34,7 +34,10 @@ record TokenEnrollment(
         Clock clock,
         Striped<Lock> locks) {
 
-    /** The same refusal covers all causes, so that a client without a token cannot find out which namespaces exist. */
+    /**
+     * Returns the refusal for an unknown token. The text is the same for all causes, so that a client without a token
+     * cannot find out which namespaces exist.
+     */
     static EnrollmentRefusedException unknownToken() {
         return Reason.JOIN_TOKEN_UNKNOWN.because("the gateway has no such join token: it was copied incorrectly, it"
                 + " expired more than a week ago, its namespace was deleted, or the gateway was restored; create a new"
@@ -89,7 +92,8 @@ record TokenEnrollment(
         } else if (kept != null
                 && previous.revocation() != null
                 && !previous.key().equals(attempt.key())) {
-            // A supervisor treats IDENTITY_REVOKED as final, but this key may be newer than a restored revocation.
+            // The revocation concerns another key. It may have come back with a restored backup, and be older than this
+            // key. Avoid the reason IDENTITY_REVOKED, which a supervisor treats as final.
             throw Reason.IDENTITY_IN_USE.because(
                     "another key is enrolled as " + name + ", and was revoked; if this machine should have"
                             + " the ID, an administrator must first run 'rollcall node remove " + namespace.name() + " "
@@ -107,8 +111,11 @@ record TokenEnrollment(
     }
 
     /**
-     * A token for a range displaces only an expired key, because an ephemeral holder may merely have lost the gateway
-     * (E6). A token for one identity replaces a holder that is not ephemeral, which blocks that holder's key.
+     * Returns whether the identity that now has the name may be forgotten if it is unused, to make room for a new key.
+     *
+     * <p>With a token for a range of IDs, that is allowed only if the holder's key has expired, because an ephemeral
+     * holder may merely have lost the gateway (E6). With a token for this one identity, it is allowed only for an
+     * ephemeral holder. Any other holder is replaced instead, which also blocks its key.
      */
     private boolean mayReclaim(ManagedNamespace namespace, IdentityName name, JoinTokenRecord token) {
         return identities
@@ -138,7 +145,10 @@ record TokenEnrollment(
         return identity.filter(found -> found.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
     }
 
-    /** Only a token that names the identity shows that an administrator wants its key replaced (E1). */
+    /**
+     * Checks that the token may replace the holder's key. Only a token for this one identity may do so, because it
+     * shows that an administrator intends the replacement (E1).
+     */
     private static void requireReplaceable(EnrolledIdentity holder, JoinTokenRecord token)
             throws EnrollmentRefusedException {
         if (token.options().identity() == null) {

@@ -1,4 +1,4 @@
-/** Enrollment and renewal: decides which identity a key gets, and serves managed namespaces (E1 to E5). */
+/** Enrollment and renewal: decides which identity a key gets, and issues its credentials (E1 to E6). */
 @NullMarked
 package io.rollcall.server.tenant.enroll;
 

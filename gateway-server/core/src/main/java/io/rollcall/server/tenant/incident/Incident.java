@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A period in which a cluster was down or degraded. The times are those of the owner's wall clock. This record is stored
- * as JSON, so renaming a component changes the stored format.
+ * A period in which a cluster was down or degraded. The times come from the wall clock of the gateway that owned the
+ * namespace. This record is stored as JSON, so renaming a component changes the stored format.
  *
  * @param down whether the cluster was down, and not only degraded
  * @param end null while the incident lasts
@@ -26,8 +26,8 @@ public record Incident(
         @Nullable String muteReason) {
 
     /**
-     * What the cluster's page said when the incident began. The text is stored, because the IDs in it may later belong
-     * to other machines.
+     * The issue that explained the cluster's health when the incident began. Its text is stored instead of being
+     * derived later, because the node IDs in it may by then belong to other machines.
      *
      * @param code the {@link Issue#cause} of the issue
      * @param notReady the number of expected nodes that were not ready at that time
@@ -39,10 +39,13 @@ public record Incident(
             int notReady,
             @Nullable Quotation quotation) {
 
-        /** An issue that began this shortly before an incident is more likely its cause than an older one. */
+        /** An issue that began at most this long before an incident is a more likely cause than an older issue. */
         private static final Duration RECENT = Duration.ofMinutes(2);
 
-        /** Chooses the first of the recent issues. A member that has been missing for days is not why a cluster stops. */
+        /**
+         * Chooses the issue that most likely caused an incident: the earliest of the recent issues, or else the latest
+         * one. For example, a member that has been missing for days is not the reason why a cluster stops now.
+         */
         static Cause of(ClusterHealth cluster, List<Issue> issues, Instant now) {
             int notReady = cluster.expected() - cluster.ready();
             Comparator<Issue> byTime = Comparator.comparing(Issue::since);
@@ -51,11 +54,11 @@ public record Incident(
                     .min(byTime)
                     .or(() -> issues.stream().max(byTime))
                     .map(issue -> new Cause(issue.cause(), issue.summary(), notReady, quotationIn(issue)))
-                    // An election is the only fault that may have no issue yet.
+                    // A missing leader is the only fault that may have no issue yet, as during an election.
                     .orElse(new Cause("no_leader", "the cluster had no leader", notReady, null));
         }
 
-        /** Returns whether the earlier cause was one crash of the restart loop that this cause names. */
+        /** Returns whether this cause is a restart loop, and the earlier cause may have been one of its crashes. */
         boolean isLoopOf(Cause earlier) {
             return code.equals("restart_loop")
                     && List.of("no_heartbeats", "rejoining", "server_failed").contains(earlier.code);
@@ -68,8 +71,9 @@ public record Incident(
         }
 
         /**
-         * Returns whether this cause describes the same fault in more detail. The nodes of one fault are noticed seconds
-         * apart, and a node may explain itself after it has failed.
+         * Returns whether this cause describes the same fault as the earlier one, but in more detail. Details can
+         * arrive late: nodes that fail together are noticed seconds apart, and a node may send its explanation after
+         * its failure.
          */
         boolean completes(Cause earlier) {
             boolean addsQuotation = summary.equals(earlier.summary) && earlier.quotation == null;
@@ -78,7 +82,10 @@ public record Incident(
                     : earlier.isTransition() && !isTransition();
         }
 
-        /** Returns whether this cause may be another flap of the earlier fault. Any other cause must not be hidden. */
+        /**
+         * Returns whether this cause may be a recurrence of the earlier fault, so that both can be merged into one
+         * incident. An unrelated cause needs its own incident, or it would be hidden.
+         */
         boolean mayRepeat(Cause earlier) {
             return code.equals(earlier.code)
                     || isTransition()
@@ -87,13 +94,16 @@ public record Incident(
                     || earlier.isLoopOf(this);
         }
 
-        /** A node passes through these states whenever it stops or starts, so they do not say why it does. */
+        /**
+         * Returns whether the cause is only a state that a node passes through whenever it stops or starts. Such a
+         * cause does not explain why the node stopped.
+         */
         private boolean isTransition() {
             return code.equals("rejoining") || (code.equals("cannot_serve") && quotation == null);
         }
     }
 
-    /** A node's own, bounded text. Any node can send any text, so show it only as a quotation (H2). */
+    /** A node's own explanation, limited in length. A node can send any text, so show it only as a quotation (H2). */
     public record Quotation(int node, String message) {}
 
     public Health health() {
@@ -104,7 +114,7 @@ public record Incident(
         return end == null;
     }
 
-    /** The wall clock may have been set back since the start. */
+    /** Returns a copy that has ended. The end is never before the start, even if the wall clock was set back. */
     Incident endingAt(Instant time) {
         return new Incident(down, start, Comparators.max(start, time), cause, muteReason);
     }

@@ -12,8 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A namespace's latest incidents, and the rules that turn observations into them. The methods perform no I/O and read no
- * clock. One fault rarely has one health throughout, so changes within a minute are merged:
+ * A namespace's latest incidents, and the rules that turn observations of its health into incidents. The methods
+ * perform no I/O and read no clock. During a single fault, the health often changes several times, so changes within a
+ * minute are merged:
  *
  * <pre>
  *   observed                                              recorded
@@ -32,7 +33,10 @@ public record IncidentLog(
     static final int MAX_INCIDENTS = 50;
     private static final Duration FLAP = Duration.ofMinutes(1);
 
-    /** The cache holds a record both as JSON and as objects, with up to two bytes per character. */
+    /**
+     * The memory per character of JSON. The cache holds a record twice, as JSON and as objects, and each copy needs up
+     * to two bytes per character.
+     */
     private static final long BYTES_PER_CHARACTER = 4;
 
     public IncidentLog {
@@ -43,7 +47,11 @@ public record IncidentLog(
         return new IncidentLog(namespace, List.of(), null);
     }
 
-    /** Returns the log after an observation of a fault, which is given as an ongoing incident that starts now. */
+    /**
+     * Returns the log after the cluster was observed to be down or degraded.
+     *
+     * @param seen the observation, in the form of an ongoing incident that starts now
+     */
     IncidentLog failing(Incident seen) {
         Instant now = seen.start();
         Incident ongoing = ongoing().orElse(null);
@@ -78,7 +86,8 @@ public record IncidentLog(
         return last().filter(last -> last.down() == seen.down())
                 .filter(last -> isBrief(Objects.requireNonNull(last.end()), seen.start()))
                 .filter(last -> seen.cause().mayRepeat(last.cause()))
-                // A real fault must not pass for the planned work that preceded it.
+                // Do not resume an incident from a mute after that mute has ended. The new fault would look like part
+                // of the planned work.
                 .filter(last -> last.muteReason() == null || seen.muteReason() != null)
                 .map(last -> withoutLast().plus(last.resumed()))
                 .orElseGet(() -> plus(seen));

@@ -38,16 +38,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the incidents of the namespaces that this gateway owns (H5). The registry's writer only notes which namespaces
- * have changed. Once a second, the recorder's own thread observes those, and stores the logs that are due. A healthy
- * namespace without changes costs nothing.
+ * Records the incidents of the namespaces that this gateway owns (H5). The registry's writer thread only notes which
+ * namespaces have changed. Once a second, the recorder's own thread computes the health of those namespaces, and stores
+ * the logs that are due. A healthy namespace without changes therefore costs nothing.
  */
 public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(IncidentRecorder.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration WRITE_INTERVAL = Duration.ofSeconds(10);
 
-    /** A network fault can affect all namespaces at once, and the registry needs the same store. */
+    /**
+     * Limits the writes per tick. A network fault can start incidents in all namespaces at once, and those writes must
+     * not delay the registry, which uses the same store.
+     */
     private static final int MAX_WRITES_PER_TICK = 20;
 
     private final Incidents incidents;
@@ -90,7 +93,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         this.ticker = base.ticker();
         this.extensionDueAt = ticker.read();
         incidents.onChange(namespace -> {
-            changed.add(namespace); // A former owner may have stored the start of an incident that has since ended.
+            // Check the namespace again. Its former owner may have stored an incident that has since ended.
+            changed.add(namespace);
             base.changed(namespace);
         });
     }
@@ -111,7 +115,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     }
 
     private void tick(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
-        // The health of every cluster is unknown (H3), so nothing is observed, and a gap remains.
+        // While the health of all clusters is unknown (H3), nothing is recorded. The observed time is not extended
+        // either, so users see this period as a gap.
         if (!ClusterHealth.isKnownAt(registry)) {
             return;
         }
@@ -133,7 +138,10 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         extendObservedTime();
     }
 
-    /** Starts again from the stored log if another gateway has written it, as the former owner may after a takeover. */
+    /**
+     * Returns the namespace's pending entry. If another gateway has written the stored log, as the former owner may do
+     * shortly after a takeover, the entry starts again from that log.
+     */
     private Pending pendingOf(NamespaceName name, IncidentLog stored) {
         return pending.compute(
                 name,
@@ -160,13 +168,14 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
                             muteReason));
             entry.lastSeen = seen;
         }
-        // A faulty cluster stays in the map, because its health can change without a commit (H4).
+        // Keep observing a cluster that has an ongoing incident. Its health can change without a commit, for example
+        // when a silent ephemeral node is no longer expected (H4).
         if (entry.latest.ongoing().isEmpty() && entry.latest.equals(entry.stored) && isDue(entry.writableAt)) {
             pending.remove(name);
         }
     }
 
-    /** Stores the logs that have waited the longest. A failed write waits for its next turn, like a successful one. */
+    /** Stores the changed logs that have waited the longest. A failed write is retried after the usual interval. */
     private void storeDueLogs() {
         long now = ticker.read();
         List<Pending> due = pending.values().stream()
@@ -195,7 +204,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         }
         Optional<ClusterStatus> gateways = cluster.status();
         if (gateways.filter(status -> !status.unownedNamespaces().isEmpty()).isPresent()) {
-            return; // No gateway would notice a fault in those namespaces.
+            return; // Leave a gap, because no gateway would notice a fault in a namespace without an owner.
         }
         boolean isAlone =
                 gateways.stream().flatMap(ClusterStatus::peers).findAny().isEmpty();

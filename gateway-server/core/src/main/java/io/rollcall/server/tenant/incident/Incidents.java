@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 
 /** Stores each namespace's {@link IncidentLog} in one record, which all gateways share. Thread-safe. */
 public final class Incidents {
-    /** The part of a namespace's budget that incidents leave free, because join tokens and blocks matter more. */
+    /**
+     * Incidents leave this much of a namespace's memory budget free, because new join tokens and certificate blocks
+     * matter more than old incidents.
+     */
     private static final long HEADROOM_BYTES = 8 * NamespaceBudget.RECORD_BYTES;
 
     private final StoredRecords<IncidentLog> records;
@@ -42,7 +45,8 @@ public final class Incidents {
 
     /** Returns the stored log, which may have no incidents, or empty if the namespace does not exist. Never blocks. */
     public Optional<IncidentLog> of(NamespaceName name) {
-        // The records arrive on separate watches, so a deleted namespace's log may still be cached for the next one.
+        // Each kind of record arrives on its own watch. A new namespace may therefore be visible while the log of a
+        // deleted one with the same name is still cached, so compare the IDs.
         return namespaces
                 .find(name.value())
                 .map(namespace -> new Ref(namespace.name(), namespace.id()))

@@ -14,9 +14,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the spans of time in which some gateway was recording incidents. Outside them, the absence of an incident means
- * nothing. A gateway that is killed cannot record its end, so the running gateways keep extending the latest span. One
- * record for all namespaces keeps an idle gateway's writes independent of their number. Thread-safe.
+ * Stores the spans of time in which at least one gateway was recording incidents. Outside these spans, a cluster may
+ * have been down without an incident being recorded. Thread-safe.
+ *
+ * <p>A gateway that is killed cannot record that it has stopped, so the running gateways keep extending the latest span
+ * instead. The spans apply to all namespaces together, so that the number of writes does not grow with the number of
+ * namespaces.
  */
 public final class ObservedTime {
     /** How often {@link #extend} should be called. */
@@ -29,7 +32,7 @@ public final class ObservedTime {
 
     private final StoredRecords<Span> records;
 
-    /** This record is stored as JSON, under its start in milliseconds. */
+    /** A period of recording. It is stored as JSON, and its key is its start in milliseconds. */
     public record Span(Instant from, Instant until) {
         String key() {
             return Long.toString(from.toEpochMilli());
@@ -37,9 +40,10 @@ public final class ObservedTime {
     }
 
     /**
-     * A time in which no gateway was running, or none had a current state and a writable store.
+     * A period in which no incident could be recorded, for example because no gateway was running, or because none had
+     * both a current state and a writable store.
      *
-     * @param until null while this gateway is in that condition
+     * @param until the end of the gap, or null if it still lasts
      */
     public record Gap(Instant from, @Nullable Instant until) {}
 
@@ -49,7 +53,8 @@ public final class ObservedTime {
     }
 
     /**
-     * Records that a gateway is observing now, unless another one has just done so. Blocks while it writes to the store.
+     * Extends the latest span to the present, or starts a new span if that one has ended. Does nothing if another
+     * gateway has just extended it. Blocks while it writes to the store.
      *
      * @param isAfterOutage whether the caller knows that no gateway was running a moment ago
      */
@@ -77,7 +82,7 @@ public final class ObservedTime {
         }
     }
 
-    /** Returns the time before which nothing is known. Never blocks. */
+    /** Returns the start of the oldest stored span, before which nothing is known. Never blocks. */
     public Instant since(Instant now) {
         return spans(now).stream().findFirst().map(Span::from).orElse(now);
     }
@@ -94,7 +99,10 @@ public final class ObservedTime {
         return gaps;
     }
 
-    /** Omits the spans from a clock that was far ahead, which would otherwise hide every gap until that time. */
+    /**
+     * Returns the spans, oldest first. Omits any span that ends in the future, because it was written while a clock was
+     * far ahead, and would hide every gap until that time.
+     */
     private List<Span> spans(Instant now) {
         return records.all().stream()
                 .filter(span -> span.until().isBefore(now.plus(MAX_SILENCE)))

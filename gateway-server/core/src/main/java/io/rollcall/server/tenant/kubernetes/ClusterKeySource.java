@@ -51,7 +51,7 @@ record ClusterKeySource(Supplier<String> issuer, URI address, Downloader downloa
         if (pem.isEmpty()) {
             return ServerTrust.JVM_DEFAULT;
         }
-        // The rule is stored in clear text, and viewers can read it.
+        // Refuse a private key, because the rule is stored unencrypted, and users with the viewer role can read it.
         if (pem.contains("PRIVATE KEY")) {
             throw new IllegalArgumentException(name + " contains a private key; pass only the certificates");
         }

@@ -102,7 +102,7 @@ public final class KubernetesKeys {
             keys.activate(budget.of(namespace));
             return new Entry(new Cluster(rule), policy, source.issuer(), keys.start());
         } catch (IllegalArgumentException e) {
-            // The rule was configured at another gateway, or restored from a backup.
+            // The rule cannot work here. It was accepted by another gateway, or was restored from a backup.
             listener.failed(String.valueOf(e.getMessage()));
             return new Entry(new Cluster(rule), policy, rule::issuer, null);
         }
@@ -140,7 +140,8 @@ public final class KubernetesKeys {
     private record AlarmListener(Alarms alarms, Subject alarm) implements RemoteJwks.Listener {
         @Override
         public void changed(TokenKeys keys) {
-            // A token is verified only once, so no connection depends on the previous keys.
+            // Nothing has to be checked again. A pod's token is verified once per request, so no open connection
+            // depends on the previous keys.
         }
 
         @Override

@@ -60,7 +60,10 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
             this.base = base;
         }
 
-        /** The {@code jwks_uri} in the discovery document may name a host that must not receive the gateway's token. */
+        /**
+         * Returns the key set's address at the API server. The {@code jwks_uri} in the discovery document is not used,
+         * because it may name another host, which must not receive the gateway's token.
+         */
         URI keySet() {
             return base.resolve("/openid/v1/jwks");
         }
@@ -86,7 +89,7 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
     private String ownToken() throws IOException {
         Path file = serviceAccount.resolve("token");
         String token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        // The exception for an invalid header could quote the token.
+        // Validate the token here, because the HTTP client's exception for an invalid header could quote it.
         if (!BEARER_TOKEN.matcher(token).matches()) {
             throw new IOException(file + " does not contain a token");
         }

@@ -25,7 +25,7 @@ public record PodToken(Pod pod, long ordinal) {
     private static final Duration MAX_LIFETIME = Duration.ofHours(1);
     private static final int MAX_QUOTED_LENGTH = 200;
 
-    /** The uid is stored and audited. Kubernetes uses a UUID, which has 36 characters. */
+    /** Bounds the uid, because it is stored and audited. Kubernetes uses a UUID, which has 36 characters. */
     private static final int MAX_UID_LENGTH = 128;
 
     /** Kubernetes writes an ordinal without leading zeros, so {@code web-01} is not a pod of {@code web}. */

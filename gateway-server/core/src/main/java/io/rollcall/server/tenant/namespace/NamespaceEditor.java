@@ -43,14 +43,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates changes to namespaces and stores them. Each write requires the record against which it was validated, so
- * concurrent requests cannot restore an older CRL. When a method returns, this gateway serves the result. Thread-safe.
+ * Validates changes to namespaces and stores them. A write succeeds only if the record is still the one against which
+ * the change was validated, so that concurrent requests cannot bring back an older CRL. When a method returns, this
+ * gateway serves the result. Thread-safe.
  *
  * <p>The methods throw {@link IllegalArgumentException} with the cause if trust or settings are invalid. The previous
  * record then stays (I3).
  */
 public final class NamespaceEditor {
-    /** At startup, an import that needs more bytes waits until the registered nodes have been charged. */
+    /**
+     * The most that a namespace may grow, in bytes, in the first import at startup. That import runs before the
+     * registry is loaded, when the memory budget does not count the registered nodes yet. A larger change waits for
+     * {@link NamespaceImport#finishStart}.
+     */
     private static final long MAX_EARLY_GROWTH = 1 << 20;
 
     private final ManagedNamespaces managed;
@@ -64,7 +69,7 @@ public final class NamespaceEditor {
     private final Clock clock;
     private final Set<NamespaceName> importsWithoutRoom = ConcurrentHashMap.newKeySet();
 
-    /** The last step of {@link #apply}. */
+    /** The step after which {@link #apply} stops. Only {@code STORE} changes the namespace. */
     public enum Step {
         COMPARE,
         VALIDATE,
@@ -104,7 +109,10 @@ public final class NamespaceEditor {
         return requested.withInitialTimeouts(explicitTimeouts);
     }
 
-    /** Returns the namespace's settings after the changes, in which "default" depends on the namespace's kind. */
+    /**
+     * Returns the namespace's settings with the changes applied. In a managed namespace, a timeout that is set to
+     * "default" gets the value for a new managed namespace, instead of following the gateway's value.
+     */
     public NamespaceSettings merge(NamespaceRecord namespace, NamespaceSettings changes) {
         NamespaceSettings current = namespace.settings();
         boolean needsTimeouts = namespace.issued() != null && changes.hasTimeouts();
@@ -211,7 +219,8 @@ public final class NamespaceEditor {
             records.teams().requireRoom(name.value());
             return by.and(newName.requireUnused(name));
         } catch (ChangeRefusedException e) {
-            // If a concurrent request has created the namespace, the refusal would advise deleting its data.
+            // A concurrent request may just have created the namespace. The refusal would then wrongly advise deleting
+            // its data, so report a conflict, which repeats the request as an update.
             if (records.findLatest(name.value())
                     .filter(NamespaceRecord::isServed)
                     .isPresent()) {
@@ -233,12 +242,15 @@ public final class NamespaceEditor {
         }
     }
 
-    /** Like {@link #apply}, but the section replaces all settings, and a slow key set URL does not block. */
+    /**
+     * Imports a namespace's section of the configuration file. Unlike {@link #apply}, this replaces all of the
+     * namespace's settings, and does not block on a slow key set URL.
+     */
     Outcome importSection(NamespaceDefinition.External definition, boolean isStarting) throws IOException {
         ExternalTrust trust = definition.trust();
         try {
             NamespaceRecord previous = records.findLatest(trust.name().value()).orElse(null);
-            if (importsWithoutRoom.remove(trust.name())) { // The retry in each second must not parse a large CRL.
+            if (importsWithoutRoom.remove(trust.name())) { // Check the memory first, to avoid parsing a large CRL.
                 records.reserve(
                                 previous,
                                 draft(previous, Source.FILE, trust, definition.settings())
@@ -254,7 +266,8 @@ public final class NamespaceEditor {
                 return Outcome.RETRY;
             }
             requireCanReplace(draft, trust, material);
-            // The gateway must start while an issuer is down, so only a URL that would replace keys is tried.
+            // Test the key set URL only if the namespace is already served, and so has working keys to lose. The
+            // gateway must be able to start while a token issuer is down.
             if (loader.policies().serves(trust.name())
                     && !loader.probeKeys(config.get().identity(), trust, false)) {
                 return Outcome.RETRY;
@@ -284,7 +297,11 @@ public final class NamespaceEditor {
                 previous, new NamespaceRecord(trust.name().value(), id, team, source, settings, null, stored), chunks);
     }
 
-    /** The first import accepts a bundle whose CAs have all expired, as {@code check-config} does, and raises an alarm. */
+    /**
+     * Refuses new trust that would drop a check or undo a revocation, unless it is forced (I3). A bundle whose CAs have
+     * all expired is accepted only in the first import from a file. That matches {@code check-config}, and raises an
+     * alarm.
+     */
     private void requireCanReplace(Draft draft, ExternalTrust trust, TrustMaterial material) throws IOException {
         NamespaceName name = trust.name();
         StoredTrust previous =
@@ -293,7 +310,8 @@ public final class NamespaceEditor {
             ExternalTrust active = records.load(name, previous);
             List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
             regressions.addAll(material.checkReplacement(TrustPolicyLoader.stored(active, true), clock.instant()));
-            // The value names the trust that it replaces, so a key that is left in the file applies to no other.
+            // To force the change, the definition must name the ID of the trust that it replaces. If that key is later
+            // left in the file, it cannot force any further change.
             if (!regressions.isEmpty() && !previous.id().equals(trust.options().get(ExternalTrust.FORCE))) {
                 throw new IllegalArgumentException(String.join("; ", regressions) + ". If the change is intended, add '"
                         + ExternalTrust.FORCE + ": " + previous.id() + "' to the namespace's definition");

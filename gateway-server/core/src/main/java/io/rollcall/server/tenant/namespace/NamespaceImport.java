@@ -67,7 +67,10 @@ public final class NamespaceImport implements Reloadable {
         isStarting = false;
     }
 
-    /** Imports the large files that have changed. Call this once the registry is loaded, and before nodes are served. */
+    /**
+     * Imports the large changes that the first import has postponed. Call this method once the registry is loaded, and
+     * before nodes are served.
+     */
     public void finishStart() {
         files().stream().filter(WatchedFiles::isPending).forEach(WatchedFiles::loadInitially);
         checkExpiry();
@@ -122,7 +125,8 @@ public final class NamespaceImport implements Reloadable {
 
     @Override
     public void checkExpiry() {
-        // The stored namespaces matter only while none is served, and this check runs every second.
+        // The alarms need the names of the stored namespaces only while no namespace is served. This check runs every
+        // second, so it avoids listing them otherwise.
         loader.updateAlarms(loader.policies().isEmpty() ? Sets.union(watched.keySet(), editor.retired()) : Set.of());
     }
 }

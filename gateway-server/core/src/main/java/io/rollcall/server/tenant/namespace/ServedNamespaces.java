@@ -123,7 +123,10 @@ public final class ServedNamespaces {
         checkMasterKey(config.get());
     }
 
-    /** Like {@link #update()}, if neither a record nor the configuration has changed. Call this every second. */
+    /**
+     * Updates only the namespaces that can change without a new record or configuration, such as those that are
+     * rotating a CA. Call this method every second.
+     */
     public synchronized void updateUnsettled() {
         if (!unsettled.isEmpty()) {
             List.copyOf(unsettled).forEach(this::update);
@@ -194,7 +197,10 @@ public final class ServedNamespaces {
         }
     }
 
-    /** Raises an alarm, because a job that uploads CRLs may ignore their refusal. */
+    /**
+     * Raises an alarm for a change that was refused for lack of memory. The error in the reply is not enough, because
+     * an automated job that uploads CRLs may ignore it.
+     */
     synchronized void reportRefusal(NamespaceName name, List<String> changes) {
         if (applied.containsKey(name.value())) {
             refused.merge(name, changes, (earlier, later) -> earlier.contains(ExternalTrust.CRL) ? earlier : later);
@@ -207,7 +213,10 @@ public final class ServedNamespaces {
         }
     }
 
-    /** The revocations of a refused CRL are missing until another CRL is accepted. */
+    /**
+     * Clears the alarm of {@link #reportRefusal} after a change was accepted. If a CRL was refused, only an accepted
+     * CRL clears the alarm, because the revocations are missing until then.
+     */
     synchronized void clearRefusal(NamespaceName name, List<String> accepted) {
         if (accepted.contains(ExternalTrust.CRL)
                 || !refused.getOrDefault(name, List.of()).contains(ExternalTrust.CRL)) {
@@ -229,7 +238,7 @@ public final class ServedNamespaces {
         if (state.namespaces().find(name.value()).isPresent()) {
             state.damaged().report(name, "its record cannot be used");
         } else if (alarms.all().stream().map(Alarm::subject).noneMatch(subject::equals)) {
-            // An alarm of the import is kept, because it names the file.
+            // If the import has already raised this alarm, its text is kept, because it names the file.
             AlarmText text = NamespaceImport.alarmText(loader.policies().serves(name));
             alarms.raise(subject, text.problem(), text.consequence(), String.valueOf(failure.getMessage()));
         }

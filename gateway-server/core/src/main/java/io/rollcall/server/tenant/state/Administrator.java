@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The user or API token that requests a change.
  *
- * @param conditions the conditions of each write, which fail if the user's account changes during the request
+ * @param conditions the conditions to add to each write, which make it fail if the user's account has changed since the
+ *     request was authorized
  * @param tokenCreator the user who created the caller's personal or team token, or null for any other caller
- * @param displayName the name of an OIDC user, whose own {@code name} is an opaque ID, or null for any other caller.
- *     Users may be able to choose it, so show it only beside that ID
+ * @param displayName the readable name of an OIDC user, whose {@code name} is an opaque ID, or null for any other
+ *     caller. Users may be able to choose their display name, so always show the ID beside it.
  */
 public record Administrator(
         String name,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     successor has taken over ahead of the schedule
  * @param signsFrom the time from which the gateways issue credentials with this CA
  * @param retiresAt the time at which the gateways stop trusting this CA, or null if it has no successor
- * @param checksum reveals damage to the certificate and the keys at a start, which does not parse them (D3)
+ * @param checksum detects damage to the certificate and the keys at startup, when they are not parsed yet (D3)
  */
 public record Authority(
         int generation,
@@ -43,7 +43,10 @@ public record Authority(
         return retiresAt != null && !now.isBefore(retiresAt);
     }
 
-    /** Returns a CA that is only trusted. It cannot sign again, even if the clock is set back. */
+    /**
+     * Returns a copy without the private keys, which stays trusted until {@code retirement}. It cannot sign again, even
+     * if the clock is set back.
+     */
     Authority withoutKeysUntil(Instant retirement) {
         return of(generation, certificate, tokenKey, "", signsFrom).retiringAt(retirement);
     }

@@ -9,7 +9,10 @@ public final class Conflicts {
 
     private Conflicts() {}
 
-    /** Reads the cached records, decides, and writes. A failed write has refreshed the records that it names. */
+    /**
+     * One attempt, which reads the cached records, decides, and writes. A write that loses a race refreshes its records
+     * in the cache, so the next attempt sees the winner's change.
+     */
     @FunctionalInterface
     public interface Attempt<T, E extends Exception> {
         T run() throws IOException, E;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param pod the pod that enrolled the key, or null if a join token did
  * @param machineName the unverified name that the machine reported when it enrolled, or null if it reported none
  * @param ephemeral whether the identity is forgotten once its node is gone and its last certificate has expired
- * @param resumedAt the end of the last {@linkplain Uptime long outage} that the key outlasted, or null
+ * @param resumedAt the time at which the key's lifetime was restarted after a {@linkplain Uptime long outage} of the
+ *     gateways, or null
  * @param renewedAt when credentials were last issued. The stored time can be ten minutes behind.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
  * @param version the version of the addresses and CAs that the identity is known to have installed

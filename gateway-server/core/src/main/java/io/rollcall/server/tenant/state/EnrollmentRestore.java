@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the master key of restored data, and revokes its usable join tokens. The data lacks a token's later uses and
- * its revocation, so a revoked node could otherwise enroll again (E2). Each instance serves one restore, on one thread.
+ * Checks that the master key matches restored data, and revokes the join tokens that are usable in that data. A backup
+ * does not show that a token was used up or revoked later, so a revoked node could otherwise enroll again with it (E2).
+ * Each instance serves one restore, on one thread.
  */
 public final class EnrollmentRestore implements RestoreFilter {
     private final @Nullable GatewayConfig config;
@@ -70,7 +71,8 @@ public final class EnrollmentRestore implements RestoreFilter {
             return record;
         }
         boolean isUsable = token.state(restore.time()) == JoinTokenRecord.State.USABLE;
-        // An interrupted adoption has revoked tokens without listing them.
+        // Also list the tokens that an earlier restore has revoked. That restore may have been interrupted before it
+        // could list them.
         if (isUsable || (record.isRevokedByRestore() && !keepsTokens)) {
             String description = token.options().description();
             listed.add("  " + token.namespace().name() + " " + token.id() + " for "

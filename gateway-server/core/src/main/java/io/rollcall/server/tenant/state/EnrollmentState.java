@@ -34,7 +34,8 @@ public record EnrollmentState(
         } catch (IOException e) {
             log.debug("Cannot store imported namespaces or delete unused chunks; will retry: {}", e.getMessage());
         }
-        // A namespace whose own record is damaged would look as if it had been deleted.
+        // Delete nothing while any record is damaged. A namespace whose own record is damaged would look deleted, and
+        // would lose its tokens and identities.
         if (damaged.isEmpty()) {
             deleteObsolete();
         }
@@ -90,7 +91,11 @@ public record EnrollmentState(
         }
     }
 
-    /** A rotation does not wait for a revoked identity, so it also makes the other nodes refuse that certificate. */
+    /**
+     * Returns whether every identity with an unexpired certificate has installed the current step of a CA rotation.
+     * Revoked identities are ignored, because they never renew. Once the old CA is retired, the other nodes refuse
+     * their certificates too.
+     */
     private boolean isStepComplete(ManagedNamespace namespace, Instant now) {
         String step = namespace.caVersion(now);
         return identities.all(namespace.ref()).stream()

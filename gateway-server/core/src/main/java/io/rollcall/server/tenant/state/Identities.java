@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds the enrolled identities and their keys, and revokes them. Thread-safe. */
 public final class Identities {
-    /** A key is charged apart from its identity, because the record of a revoked or replaced key is permanent. */
+    /**
+     * The memory that is charged for the record of a key. It is charged separately from the identity, because the
+     * record of a revoked or replaced key remains after the identity is gone.
+     */
     private static final long KEY_BYTES = 1_280;
 
     private final StoredRecords<EnrolledIdentity> records;
@@ -64,7 +67,7 @@ public final class Identities {
                     }
                     onChange.accept(identity.namespace().name());
                 });
-        synchronized (records) { // Delays the changes of other gateways.
+        synchronized (records) { // Changes from other gateways wait until the index is built.
             records.all().forEach(identity -> index(identity, true));
         }
     }
@@ -109,10 +112,12 @@ public final class Identities {
                     return Absence.REVOKED;
                 }
                 if (known == null) {
-                    // The earlier keys of a pod have no record.
+                    // The keys of pods have no records, so an unknown key for a pod's identity is taken to be an
+                    // earlier one.
                     return holder != null && holder.pod() != null ? Absence.SUPERSEDED : Absence.UNKNOWN;
                 }
-                // The new holder can be visible before the old key is marked as replaced.
+                // If another key holds the identity, this key was replaced, even if its own record does not show that
+                // yet.
                 return known.replaced() || holder != null ? Absence.SUPERSEDED : Absence.REMOVED;
             }
         };
@@ -172,7 +177,11 @@ public final class Identities {
         return Optional.empty();
     }
 
-    /** @throws ChangeRefusedException if a join token with these options could enroll no key without an administrator */
+    /**
+     * Checks that a join token with these options could enroll at least one key.
+     *
+     * @throws ChangeRefusedException if all IDs that the token permits are taken, reserved for pods or revoked
+     */
     public void requireCanEnroll(ManagedNamespace namespace, JoinTokenOptions options) throws ChangeRefusedException {
         IdentityName name = options.identity();
         NodeIdRange range = options.nodeIds();
@@ -280,7 +289,8 @@ public final class Identities {
             throws IOException, ChangeRefusedException {
         IdentityName name = seen.name();
         return Conflicts.retry(() -> {
-            // A pod could otherwise evade its revocation by enrolling one new key after another.
+            // A pod is revoked even if its key has changed since the administrator saw it. It could otherwise evade its
+            // revocation by enrolling one new key after another.
             EnrolledIdentity identity = require(
                     seen, latest -> latest.key().equals(seen.key()) || (latest.pod() != null && seen.pod() != null));
             if (identity.revocation() != null) {
@@ -368,7 +378,10 @@ public final class Identities {
         }
     }
 
-    /** The caches receive their changes independently, so only the store can confirm that the token is gone. */
+    /**
+     * Returns whether neither an identity nor a join token still needs the key's record. The cache of tokens may lag
+     * behind that of keys, so the store must confirm that the token is gone.
+     */
     private boolean isUnused(EnrolledKey key) throws IOException {
         Ref namespace = key.namespace();
         return find(namespace, key.identity())

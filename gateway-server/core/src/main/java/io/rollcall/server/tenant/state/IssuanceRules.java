@@ -27,7 +27,10 @@ public record IssuanceRules(
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
     private static final Duration DEFAULT_LIFETIME = Duration.ofHours(24);
 
-    /** The IDs of pods and ephemeral nodes pass to other machines, whose predecessors should soon lose their access. */
+    /**
+     * The default lifetime for pods, and the maximum for ephemeral nodes. Their IDs pass to other machines, and the
+     * previous machine should soon lose its access.
+     */
     static final Duration SHORT_LIFETIME = Duration.ofHours(1);
 
     public static final IssuanceRules DEFAULT = new IssuanceRules(null, false, null);

@@ -8,8 +8,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trust in the {@link NamespaceRecord} of a namespace whose credentials the gateway
- * issues. A CA rotation schedules the latest time of each step, and {@link #advanced} takes a step earlier:
+ * The CAs and issuance rules of a namespace whose credentials the gateway issues, as part of its
+ * {@link NamespaceRecord}. A CA rotation has the following steps. The times are the latest possible ones, and
+ * {@link #advanced} takes the next step ahead of this schedule:
  *
  * <pre>
  *             rotate-ca          one lifetime later       another lifetime later
@@ -64,7 +65,10 @@ public record ManagedNamespace(
         return trusted(now).size() > 1;
     }
 
-    /** Returns the prefix of the current {@link EnrolledIdentity#version}, which each step of a rotation changes. */
+    /**
+     * Returns the part of the current {@link EnrolledIdentity#version} that describes the CAs. It changes with each
+     * step of a rotation.
+     */
     public String caVersion(Instant now) {
         return trusted(now).get(0).generation() + "." + signing(now).generation() + "." + newest().generation() + "-";
     }
@@ -117,8 +121,9 @@ public record ManagedNamespace(
     }
 
     /**
-     * Returns whether a renewal is stored before it is answered. Every gateway must know when the last certificate
-     * expires before it reuses an ephemeral ID (E6) or deletes an idle namespace (E7).
+     * Returns whether a renewal must be stored before it is answered. This applies to ephemeral identities and to
+     * throwaway namespaces. The gateway may reuse such an ID (E6) or delete such a namespace (E7) only after the last
+     * certificate has expired, so every gateway must know about every renewal.
      */
     public boolean storesRenewalsOf(EnrolledIdentity identity) {
         return identity.ephemeral() || throwaway != null;
@@ -129,7 +134,7 @@ public record ManagedNamespace(
         return new Ref(name, id);
     }
 
-    /** Names one namespace, and no later namespace of the same name. */
+    /** Identifies a namespace by its name and its ID, so that a later namespace of the same name does not match. */
     public record Ref(String name, String id) {
         /** Returns the key under which the store keeps one of the namespace's records. */
         public String key(Object record) {

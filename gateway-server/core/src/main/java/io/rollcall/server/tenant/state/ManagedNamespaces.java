@@ -122,7 +122,8 @@ public record ManagedNamespaces(
             throws ChangeRefusedException {
         Authorities keys = requireMasterKey();
         Collection<ManagedNamespace> existing = all();
-        // The other gateways could not decrypt a CA that was encrypted with this gateway's key.
+        // If this gateway's master key decrypts no existing namespace, it differs from the key of the other gateways.
+        // They could not decrypt a CA that was created here.
         if (!existing.isEmpty() && existing.stream().noneMatch(this::canIssue)) {
             throw new ChangeRefusedException("this gateway's master key does not decrypt the existing namespaces; give"
                     + " it the master key with which they were created");

@@ -15,7 +15,7 @@ import java.time.Instant;
 public record Mute(Ref namespace, String by, String reason, Instant until) {
     private static final Duration MIN_DURATION = Duration.ofSeconds(1);
 
-    /** A forgotten mute hides real outages, so longer work has to renew it. */
+    /** The longest mute, because a forgotten one hides real outages. For longer work, mute the cluster again. */
     private static final Duration MAX_DURATION = Duration.ofDays(7);
 
     /** @throws IllegalArgumentException if a mute cannot last this long */

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Stores the latest {@link Mute} of each namespace. A mute ends without a write, so it also ends while the store is
- * unwritable. Its record stays until the next mute replaces it or the namespace is deleted. Thread-safe.
+ * Stores the latest {@link Mute} of each namespace. A mute expires by its end time alone, so it expires even while the
+ * store is unwritable. Its record stays until the next mute replaces it or the namespace is deleted. Thread-safe.
  */
 public final class Mutes {
     private final StoredRecords<Mute> records;
@@ -38,7 +38,8 @@ public final class Mutes {
 
     /** Returns the mute that is in effect now. Reads only memory, and never blocks. */
     public Optional<Mute> active(NamespaceName name) {
-        // The records arrive on separate watches, so a deleted namespace's mute may still be cached for the next one.
+        // Each kind of record arrives on its own watch. A new namespace may therefore be visible while the mute of a
+        // deleted one with the same name is still cached, so compare the IDs.
         return records.get(name.value())
                 .filter(mute -> clock.instant().isBefore(mute.until()))
                 .filter(mute -> namespaces
@@ -90,7 +91,10 @@ public final class Mutes {
         }
     }
 
-    /** A write that followed the namespace's deletion would leave a record behind, or affect the name's next user. */
+    /**
+     * Returns the conditions for a write, which include that the namespace still exists. A write after its deletion
+     * would leave a record behind, or would affect a new namespace of the same name.
+     */
     private List<Change> conditions(Administrator by, NamespaceRecord namespace) {
         return by.and(List.of(namespaces.condition(ref(namespace))));
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param team the ID of the team that owned the namespace, or null
  * @param tokenCreator see {@link Administrator#tokenCreator}
  * @param displayName see {@link Administrator#displayName}
- * @param earlier the latest deletion of this name in that team by each other user. Without these, a user could hide a
- *     deletion by creating the name again, and letting the gateway delete it as idle.
+ * @param earlier earlier deletions of this name in the same team, with the latest one of each other user. Without
+ *     these, a user could hide a deletion by creating the name again, and letting the gateway delete it as idle.
  * @param completion null while the namespace's data may still exist
  */
 public record NamespaceDeletion(
@@ -28,14 +28,17 @@ public record NamespaceDeletion(
 
     private static final int MAX_EARLIER = 9;
 
-    /** What a team sees of a deletion. */
+    /** One deletion, as it is shown to the team that owned the namespace. */
     public record Entry(
             String namespace,
             String by,
             @Nullable String tokenCreator,
             @Nullable String displayName,
             Instant at) {
-        /** A token counts as its creator, who could otherwise displace all entries by using many tokens. */
+        /**
+         * Returns the user to whom the entry counts. For an API token, that is the token's creator, who could otherwise
+         * push out all other entries by deleting the name with many different tokens.
+         */
         private String user() {
             return tokenCreator == null ? by : tokenCreator;
         }

@@ -11,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that defines a namespace. This record is stored as JSON, so renaming a component changes the stored format.
+ * Everything that defines a namespace. This record is stored as JSON, so renaming a component changes the stored
+ * format.
  *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
  * @param team the ID of the {@link Team} that owns the namespace, or null. Once it is set, it never changes.
@@ -70,7 +71,7 @@ public record NamespaceRecord(
         return estimatedBytes() - (previous == null ? 0 : previous.estimatedBytes());
     }
 
-    /** Omits the settings and the managed CAs, whose size is fixed. */
+    /** Estimates the record's memory in bytes, without the settings and the managed CAs, whose size is fixed. */
     long estimatedBytes() {
         KubernetesRule rule = issued == null ? null : issued.settings().kubernetes();
         return (external == null ? 0 : external.estimatedBytes())
@@ -87,7 +88,10 @@ public record NamespaceRecord(
         return new NamespaceRecord(name, id, team, Source.RETIRED, settings, issued, external);
     }
 
-    /** Returns the sorted keys of the namespace's section that differ from the previous record, or all if it is null. */
+    /**
+     * Returns the sorted keys of the namespace's definition whose values differ from the previous record. Returns all
+     * keys if there is no previous record.
+     */
     public List<String> changesSince(@Nullable NamespaceRecord previous) {
         return changedKeys(previous == null ? Map.of() : previous.section(), section());
     }

@@ -36,9 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the record of each namespace, and the chunks of its {@link StoredTrust}. Chunks are written first, and take
- * effect only through the record. A record's write requires that its chunks exist, and a chunk's removal requires that
- * the record is unchanged, so no record can name a missing chunk. Thread-safe.
+ * Stores the record of each namespace. Large trust files, such as CRLs, do not fit into a record, and are stored in
+ * separate chunks (see {@link StoredTrust}). Thread-safe.
+ *
+ * <p>The chunks are written first, and have no effect until a record names them. A record is written only if its chunks
+ * exist, and a chunk is removed only if the record is unchanged. No record can therefore name a missing chunk.
  */
 public final class Namespaces {
     private static final Logger log = LoggerFactory.getLogger(Namespaces.class);
@@ -66,7 +68,7 @@ public final class Namespaces {
         this.teams = new Teams(store, records, budget);
         this.budget = budget;
         this.clock = clock;
-        // Chunks are charged separately, because they precede and outlast their record.
+        // Chunks are charged to the memory budget separately, because they exist before and after their record.
         chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
         records.meter((record, count) -> {
             updateTenant(record.name(), record.team());
@@ -79,13 +81,13 @@ public final class Namespaces {
     }
 
     /**
-     * Charges a name's use of shared resources to the tenant that its record names.
+     * Updates the tenant that is charged for a namespace's use of shared resources, from the namespace's record.
      *
      * @param lastTeam the ID of the team that is charged if the name has no record, or null
      */
     public void updateTenant(String name, @Nullable String lastTeam) {
         Tenants tenants = budget.tenants();
-        synchronized (tenants) { // An earlier deletion must not overwrite a concurrent creation.
+        synchronized (tenants) { // Keeps a deletion from overwriting the tenant of a new namespace.
             find(name)
                     .ifPresentOrElse(
                             record -> tenants.put(name, record.team()), () -> tenants.putDeleted(name, lastTeam));
@@ -123,7 +125,10 @@ public final class Namespaces {
         return records.condition(namespace.name(), record -> record.id().equals(namespace.id()));
     }
 
-    /** Gateways that create namespaces concurrently can exceed the limit slightly. */
+    /**
+     * Checks that the gateway has room for another namespace. Gateways that create namespaces concurrently can exceed
+     * the limit slightly.
+     */
     public void requireRoom() throws ChangeRefusedException {
         Optional<String> shortage = budget.findShortage(1);
         if (shortage.isPresent()) {
@@ -135,7 +140,7 @@ public final class Namespaces {
     }
 
     /**
-     * Reserves the memory by which a record grows, and returns the release.
+     * Reserves the memory by which a record grows, and returns a task that releases the reservation.
      *
      * @throws ChangeRefusedException if the budget has no room, which never happens to a record that does not grow
      */
@@ -198,20 +203,25 @@ public final class Namespaces {
                 Chunk added = new Chunk(next.name(), content.getValue(), clock.instant());
                 write(next.source(), chunks, key, null, added, others);
             }
-            // A chunk that an import could only cache is stored by this change. Otherwise, it is just a condition.
+            // This change is normally just the condition that the chunk exists. If an import could not write the chunk
+            // earlier and only cached it, the change also stores it.
             Chunk chunk = chunks.get(key).orElseThrow(WriteConflictException::new);
             conditions.add(chunks.change(key, chunk, chunk));
         }
         write(next.source(), records, next.name(), previous, next, conditions);
         try {
-            // Only growth needs room, so a series of replaced CRLs must not accumulate.
+            // Delete the previous chunks now. The budget is checked only for a record's growth, so the chunks of
+            // replaced CRLs would otherwise accumulate beyond it.
             deleteIfUnused(previous == null ? Set.of() : previous.chunks());
         } catch (IOException e) {
             log.debug("Cannot delete the unused chunks of {}; will retry: {}", next.name(), e.getMessage());
         }
     }
 
-    /** A revocation by file must work on a full disk. {@link #maintain} stores it later, or a restart imports it again. */
+    /**
+     * Writes a record or a chunk. A change from the configuration file takes effect even if the store is unwritable,
+     * because a new CRL must work on a full disk. {@link #maintain} stores it later, or a restart imports it again.
+     */
     private static <T> void write(
             Source source, StoredRecords<T> target, String key, @Nullable T previous, T next, List<Change> conditions)
             throws IOException {
@@ -231,7 +241,8 @@ public final class Namespaces {
     }
 
     /**
-     * Assembles the files. Reads the store only if the watch on the chunks is behind that on the records.
+     * Assembles the trust files from the record and its chunks. Reads the store only for a chunk that has not reached
+     * this gateway's cache yet.
      *
      * @throws WriteConflictException if a chunk is gone, which means that the record has been replaced
      */

@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored names of the namespaces that share a {@linkplain Team#prefixOf prefix}, whether or not a team owns it.
  *
- * <p>A conditional write can only name records that the writer knows, so it cannot require that no other gateway has
- * added a namespace. Each creation and deletion therefore changes this one record in the same transaction. The record
- * is never cached, and is removed with its last name. It omits the namespaces of a configuration file, which only a
- * single gateway can have, and whose import must work on a full disk.
+ * <p>Teams need this index to enforce their maximum across gateways. A conditional write can only check records that
+ * the writer knows, so it cannot detect that another gateway has just added a namespace. Each creation and deletion
+ * therefore also changes this one record, in the same transaction, which makes concurrent ones conflict.
+ *
+ * <p>The record is never cached, and is removed with its last name. It omits the namespaces of a configuration file.
+ * Only a single gateway can have those, and their import must work while the store is unwritable.
  *
  * @param json the stored value, or null if no namespace has the prefix
  */

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the time of each identity's last renewal. The exact time stays in memory. The store is updated in the
- * background, so renewals continue while it is down, and at most every ten minutes unless another CA has signed.
- * Thread-safe.
+ * Keeps the time of each identity's last renewal. The exact time is only in memory. It is written to the store in the
+ * background, so renewals continue while the store is down. An identity's record is updated at most every ten minutes,
+ * unless a different CA has signed its certificate. Thread-safe.
  */
 public final class RenewalLog {
     private static final Logger log = LoggerFactory.getLogger(RenewalLog.class);
@@ -57,7 +57,10 @@ public final class RenewalLog {
         return lastExpiry(namespace, stored, withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL));
     }
 
-    /** Returns the latest expiry of the identity's certificates from before {@code renewedBy} or the last restore. */
+    /**
+     * Returns the time by which all certificates that the identity received until {@code renewedBy} have expired. A
+     * restore loses later renewals, so the identity is assumed to have renewed just before the last restore.
+     */
     public Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity identity, Instant renewedBy) {
         return namespace.lastExpiry(identity, Comparators.max(renewedBy, restoredAt));
     }

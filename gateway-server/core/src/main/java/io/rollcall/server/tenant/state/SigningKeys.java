@@ -55,8 +55,9 @@ public final class SigningKeys {
     }
 
     /**
-     * A certificate starts in the past, for nodes whose clock is behind. A short-lived one starts less early, because
-     * the gateway warns about a certificate in the last tenth of its whole validity period.
+     * Returns how far in the past a certificate's validity starts, so that nodes whose clock is behind accept it.
+     * Short-lived certificates are backdated less. The gateway warns about a certificate in the last tenth of its
+     * validity period, and a long backdating would make that warning come too early.
      */
     private static Duration backdating(Duration lifetime) {
         return Comparators.min(MAX_CLOCK_SKEW, lifetime.multipliedBy(2));

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The stored form of {@link ExternalTrust}. A CRL may have 4 MiB, but an etcd request only 1.5 MiB. The record therefore
- * holds only the start of each file, which is usually all of it, and names the chunks that hold the rest.
+ * The stored form of {@link ExternalTrust}. A CRL may have 4 MiB, but an etcd request only 1.5 MiB. The record
+ * therefore holds only the start of each file, which is usually all of it, and names the chunks that hold the rest.
  */
 public record StoredTrust(Map<String, String> options, Map<String, Content> files) {
     private static final int PART_LENGTH = 128 << 10;

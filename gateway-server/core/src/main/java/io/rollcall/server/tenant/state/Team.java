@@ -6,11 +6,12 @@ import io.rollcall.server.base.identity.NamespaceName;
 import java.util.Optional;
 
 /**
- * The owner of the namespaces whose records name its ID. Their names start with the team's name and a hyphen, but a
- * name grants nothing. This record is stored as JSON, so renaming a component changes the stored format.
+ * A team, which owns the namespaces whose records have its ID. The names of those namespaces start with the team's name
+ * and a hyphen, but access always depends on the ID, never on the name. This record is stored as JSON, so renaming a
+ * component changes the stored format.
  *
  * @param id a random value that distinguishes this team from deleted ones of the same name
- * @param maxNamespaces the number of namespaces at which the team can get no further one, from 0 to 1,000
+ * @param maxNamespaces the maximum number of namespaces, from 0 to 1,000. Lowering it deletes no namespace.
  */
 public record Team(String name, String id, int maxNamespaces) {
     public static final int DEFAULT_MAX_NAMESPACES = 10;

@@ -28,18 +28,29 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the teams, and assigns namespaces to them. Each decision is written on the condition that the team's record
- * and its {@link PrefixIndex} are unchanged, so the maximum and the reserved prefix hold across gateways. The methods
- * that throw {@link IOException} access the store, and the others never block. Thread-safe.
+ * Stores the teams, and assigns namespaces to them. Several gateways may change a team at once, so each write requires
+ * that the team's record and its {@link PrefixIndex} are unchanged. No race can therefore exceed the team's maximum, or
+ * create a namespace with its prefix outside the team.
+ *
+ * <p>The methods that throw {@link IOException} access the store, and the others never block. Thread-safe.
  */
 public final class Teams {
-    /** An adoption is one transaction, and etcd accepts 128 operations in a transaction by default. */
+    /**
+     * The maximum number of namespaces that a new team can adopt. The adoption is one transaction, and etcd accepts 128
+     * operations in a transaction by default.
+     */
     private static final int MAX_ADOPTED = 100;
 
-    /** etcd refuses a request of more than 1.5 MiB by default, which would look like a failure of the store. */
+    /**
+     * The maximum size of the adopted records. By default, etcd refuses a request of more than 1.5 MiB, and that error
+     * would look like a failure of the store.
+     */
     private static final int MAX_ADOPTED_BYTES = 1 << 20;
 
-    /** A write is repeated only after another gateway's write has succeeded, and each gateway sends one at a time. */
+    /**
+     * The maximum number of attempts for a write. It is rarely reached, because an attempt is repeated only after
+     * another gateway's write has succeeded, and each gateway sends one write per prefix at a time.
+     */
     private static final int MAX_ATTEMPTS = 100;
 
     private final RecordStore store;
@@ -49,7 +60,10 @@ public final class Teams {
     private final Map<String, Team> byId = new ConcurrentHashMap<>();
     private final Interner<PrefixLock> locks = Interners.newWeakInterner();
 
-    /** Orders a team's creation and a file's import, and keeps this gateway's requests from conflicting. */
+    /**
+     * The lock for one prefix. It keeps this gateway's own requests from conflicting in the store, and keeps a team
+     * from being created while the configuration file imports a namespace with its prefix.
+     */
     private record PrefixLock(String prefix) {}
 
     /** Writes a namespace's record, or its deletion, in one transaction with the given changes. */
@@ -222,7 +236,7 @@ public final class Teams {
         });
     }
 
-    /** Predicts the refusal of {@link #addNamespace}, for a dry run. */
+    /** Throws the refusal that {@link #addNamespace} would throw, but changes nothing. Used for a dry run. */
     public void requireRoom(String namespace) throws IOException, ChangeRefusedException {
         Optional<String> prefix = Team.prefixOf(namespace);
         if (prefix.isPresent()) {
@@ -274,7 +288,10 @@ public final class Teams {
         }
     }
 
-    /** Runs a decision on the stored state of a prefix, and repeats it if a change of that state defeats its write. */
+    /**
+     * Reads a prefix's team and index from the store, and runs the decision on them. If its write fails because another
+     * gateway has changed either record, the decision runs again.
+     */
     private <E extends Exception> void decide(String prefix, Decision<E> decision) throws IOException, E {
         synchronized (locks.intern(new PrefixLock(prefix))) {
             Optional<Team> team = findLatest(prefix);

@@ -5,8 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the gateway delete a {@link ManagedNamespace} once it is idle (E7). This record is stored as JSON, so renaming a
- * component changes the stored format.
+ * The settings of a throwaway namespace, which the gateway deletes once it is idle (E7). This record is stored as JSON,
+ * so renaming a component changes the stored format.
  *
  * @param idleTime from 10 seconds to 30 days. It is chosen when the namespace is created, and never changes.
  * @param closingSince when the owner began its last check before the deletion, or null. No node can register, enroll

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores when a gateway could last issue credentials, so that keys do not expire because no gateway was running. A
- * backup or a snapshot contains this record, so restoring an old one looks like a long outage. Thread-safe.
+ * Stores the last time at which a gateway was running and could issue credentials. A key expires after 30 days without
+ * a renewal, but that must not happen merely because no gateway was running. Backups and snapshots contain this record,
+ * so restoring an old one also counts as a long outage. Thread-safe.
  */
 public final class Uptime {
     private static final Logger log = LoggerFactory.getLogger(Uptime.class);
@@ -28,7 +29,10 @@ public final class Uptime {
 
     public record Running(Instant at) {}
 
-    /** After a long outage, first restarts the lifetime of the keys that were valid when it began, with a write each. */
+    /**
+     * Records that a gateway is running. After a long outage, first restarts the lifetime of each key that was valid
+     * when the outage began, which takes one write per key.
+     */
     public Uptime(RecordStore store, Identities identities, Clock clock) throws IOException {
         this.records = new StoredRecords<>(store, Kind.UPTIME, Running.class);
         this.clock = clock;
