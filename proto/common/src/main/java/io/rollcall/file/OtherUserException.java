@@ -20,12 +20,14 @@ public final class OtherUserException extends IllegalStateException {
 
     OtherUserException(Path path, int userId, int groupId) {
         String user = Integer.toUnsignedString(userId);
-        // After "chown USER", a file still has root's group, which the command must not receive.
+        // The suggested command normally runs with the file's group. After "chown USER", that is still root's group,
+        // which the command must not get, so the user's ID serves as the group instead.
         String group = groupId == 0 ? user : Integer.toUnsignedString(groupId);
         Optional<String> name = ownerName(path, userId);
         problem =
                 path + " belongs to user " + name.orElse(user) + ", who could make root read or overwrite other files";
-        // runuser needs an account, which the user of a container often lacks.
+        // runuser works only for a user who has an account. The user of a container often has none, so setpriv is
+        // suggested in that case.
         switchUser = name.map(known -> "runuser -u " + quote(known) + " --")
                 .orElse("setpriv --reuid=" + user + " --regid=" + group + " --clear-groups");
     }

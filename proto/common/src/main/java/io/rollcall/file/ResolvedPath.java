@@ -18,8 +18,9 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a path for {@link RootGuard} one name at a time, as the kernel does, and records who can influence the
- * result. Each directory is examined before its entries, so a part that only root can write to cannot change afterward.
+ * Resolves a path for {@link RootGuard} one name at a time, as the kernel does, and records whether a user other than
+ * root can influence the result. Each directory is examined before its entries. As long as only root can write to the
+ * directories so far, no other user can change an entry after it has been examined.
  */
 final class ResolvedPath {
     private static final int MAX_LINKS = 40; // Linux has the same limit.
@@ -63,21 +64,25 @@ final class ResolvedPath {
             try {
                 examine(Entry.read(real));
             } catch (IOException e) {
-                // Continue, because ".." can lead from a directory that is yet to be created to one that exists.
+                // Continue after a missing directory. The caller may create it, and a later ".." can lead back to an
+                // existing directory, which must be examined too.
                 failure = Objects.requireNonNullElse(failure, e);
             }
         }
     }
 
     private void examine(Entry entry) throws IOException {
-        // In a user namespace, the files of the host's root have another ID. The owner of "/" can replace any program.
+        // The owner of "/" counts as root, because that user can replace any program anyway. This matters in a user
+        // namespace, where the files of the host's root have another user ID.
         boolean isRoots =
                 entry.userId() == 0 || entry.userId() == Entry.read(top).userId();
         if (!isRoots) {
             firstOfOtherUser = Objects.requireNonNullElse(firstOfOtherUser, entry);
             linkOfOtherUser = entry.isLink() ? entry.path() : linkOfOtherUser;
         } else if (linkOfOtherUser != null) {
-            unsafeLink = linkOfOtherUser; // A link in /tmp can reach root's files without leaving its directory.
+            // Another user's link has led to an entry of root. In a shared directory such as /tmp, the link does not
+            // even have to leave its directory for that.
+            unsafeLink = linkOfOtherUser;
         }
         isExposed |= !isRoots || (!entry.isLink() && (entry.mode() & WRITABLE_BY_GROUP_OR_OTHERS) != 0);
         if (entry.isLink()) {
@@ -133,7 +138,10 @@ final class ResolvedPath {
         return Files.newInputStream(real, NOFOLLOW_LINKS);
     }
 
-    /** Fails if a part of the path has been replaced with a link since it was examined (see openat(2)). */
+    /**
+     * Opens the file one directory at a time, without following links (see openat(2)). This fails if another user has
+     * replaced a part of the path with a link since it was examined.
+     */
     private InputStream openWithoutLinks(SecureDirectoryStream<Path> directory, int index) throws IOException {
         Path name = real.getName(index);
         if (index == real.getNameCount() - 1) {

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps a process that runs as root from lending its rights to another user. The owner of a directory can replace
- * anything below it with a link at any time, and so choose which file root reads or overwrites. A path therefore counts
- * as another user's if that user owns the file, or any directory or link that leads to it.
+ * Keeps other users from tricking a process that runs as root into reading or overwriting a file of their choice. The
+ * owner of a directory can replace anything below it with a link at any time. A path therefore counts as another user's
+ * if that user owns the file, or any directory or link that leads to it.
  *
  * <p>A process that does not run as root is not restricted. Thread-safe.
  */
@@ -20,7 +20,11 @@ public final class RootGuard {
 
     private RootGuard() {}
 
-    /** Prefers Linux's file, because a container may have no name for its user, and an option can change the property. */
+    /**
+     * Returns whether the process runs as root. On Linux, the effective user ID is read from {@code /proc}. The
+     * property {@code user.name} is only a fallback, because a container's user may have no name, and a JVM option can
+     * override the property.
+     */
     private static boolean hasUserIdZero() {
         try {
             return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
@@ -42,8 +46,8 @@ public final class RootGuard {
     }
 
     /**
-     * Like {@link #check}, but also returns whether the path exists. In a directory such as {@code /tmp}, another user
-     * could create the path between two separate calls.
+     * Like {@link #check}, but also returns whether the path exists. Testing that separately would be unsafe: in a
+     * directory such as {@code /tmp}, another user could create the path after it has passed the check.
      */
     public static boolean checkExists(Path path) {
         if (!IS_ROOT) {
@@ -55,7 +59,7 @@ public final class RootGuard {
     }
 
     /**
-     * Opens a file that may be another user's for reading.
+     * Opens a file for reading. Unlike {@link #check}, this method accepts a file of another user.
      *
      * @throws UnsafeLinkException if this process runs as root, and a link that another user controls leads out of
      *     its directory

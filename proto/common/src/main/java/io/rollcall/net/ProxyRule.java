@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The HTTP proxy that environment variables name, and the hosts that bypass it. The syntax is that of gRPC's C core,
- * extended by curl's {@code no_proxy=*}.
+ * The HTTP proxy from environment variables such as {@code https_proxy}, and the hosts that bypass it. The syntax is
+ * that of gRPC's C core. As in curl, {@code no_proxy=*} also makes all hosts bypass the proxy.
  *
  * @param exclusions lowercase suffixes of host names, and CIDR ranges
  */
@@ -27,7 +27,8 @@ public record ProxyRule(HostPort proxy, Optional<PasswordAuthentication> credent
     }
 
     /**
-     * Reads the first variable of each list that is set. Returns empty if the environment names no proxy.
+     * Reads the proxy and its exclusions from the environment, or returns empty if no proxy is set. Of each list of
+     * variable names, the first variable that is set applies.
      *
      * @throws IllegalArgumentException if the proxy's URL is invalid; the message omits any password
      */
@@ -58,7 +59,10 @@ public record ProxyRule(HostPort proxy, Optional<PasswordAuthentication> credent
                 .orElse("");
     }
 
-    /** A plus sign stands for a space only in a form, and a percent sign that starts no escape stands for itself. */
+    /**
+     * Decodes the user or the password of a URL. {@link URLDecoder} is meant for forms: it turns a plus sign into a
+     * space, and refuses a percent sign that starts no escape. Both are escaped first, so that they stay unchanged.
+     */
     private static String decode(String text) {
         return URLDecoder.decode(
                 text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -20,7 +20,10 @@ public record Route(HostPort server, Optional<HostPort> proxy) {
     /** The discard port (RFC 863). The source address does not depend on the port. */
     private static final int ANY_PORT = 9;
 
-    /** Returns the first choice of the JVM's {@link ProxySelector} for HTTPS. SOCKS is ignored, because gRPC lacks it. */
+    /**
+     * Returns the route that the JVM's {@link ProxySelector} prefers for HTTPS. A SOCKS proxy is ignored, because gRPC
+     * does not support it.
+     */
     public static Route to(HostPort server) {
         Optional<HostPort> proxy = Optional.ofNullable(ProxySelector.getDefault())
                 .flatMap(selector -> selector.select(URI.create("https://" + server)).stream()
@@ -31,7 +34,10 @@ public record Route(HostPort server, Optional<HostPort> proxy) {
         return new Route(server, proxy);
     }
 
-    /** Returns the address that this machine resolves and connects to. Only a proxy needs to resolve its server. */
+    /**
+     * Returns the address that this machine resolves and connects to, which is the proxy's if there is one. The proxy
+     * then resolves the server's name.
+     */
     public HostPort firstHop() {
         return proxy.orElse(server);
     }

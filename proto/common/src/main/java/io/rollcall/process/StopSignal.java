@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a long-running program stop cleanly on SIGTERM or Ctrl-C. By default, the JVM exits with 143 after SIGTERM, which
- * systemd counts as a failure. A library must not use this class, because it halts the JVM.
+ * Lets a long-running program stop cleanly on SIGTERM or Ctrl-C. By default, the JVM exits with 143 after SIGTERM,
+ * which systemd counts as a failure. A library must not use this class, because it halts the JVM.
  */
 public final class StopSignal {
     private static final int TIMEOUT_SECONDS = 20;
@@ -34,7 +34,8 @@ public final class StopSignal {
         try {
             exitCode = OptionalInt.of(command.call());
         } catch (Exception e) {
-            // A canceled call throws its own exception, and leaves the thread's flag set.
+            // Not every interrupted command throws InterruptedException. A canceled call throws its own exception, but
+            // leaves the thread's interrupt flag set.
             if (!(e instanceof InterruptedException) && !Thread.interrupted()) {
                 throw e;
             }

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param ca the fingerprint of the cluster's CA, or {@value #NO_CA}
  * @param members the IDs that the node accepts as members, such as {@code 1,2,3}
  * @param role the role in which the running server was started
- * @param offer the stopped server's part in a recovery
+ * @param offer what the node offers for restarting a stopped cluster, which includes how recent its data is
  * @param waitingFor completes the sentence "The server is stopped, and the node is waiting for"
  * @param check why the check of the running server keeps failing
  */
@@ -31,27 +31,37 @@ public record SupervisorStatus(
 
     public static final String NO_CA = "none";
 
-    /** The value of {@code waitingFor} during the handover of the CA, which is a normal step for a new member. */
+    /**
+     * The value of {@code waitingFor} while a new node waits for a member to send it the cluster's CA. That is a normal
+     * step of joining, and not a fault.
+     */
     public static final String CLUSTER_CA = "the cluster's CA";
 
     public static final String ROLE_KEY = PREFIX + "role";
 
-    /** The public key to which a node requests the cluster's CA to be encrypted. The gateway audits each new value. */
+    /**
+     * The metadata key under which a node requests the cluster's CA. The value is a public key, with which a member
+     * encrypts the CA for that node. The gateway writes each new request to the audit log.
+     */
     public static final String CA_REQUEST_KEY = PREFIX + "ca-request";
 
     /** The file name of the supervised command, such as {@code etcd}. Programs without a volume publish it too. */
     public static final String PROGRAM_KEY = PREFIX + "program";
 
     /**
-     * How a cluster of members with volumes starts again after a full stop: {@value #BY_MAJORITY}, or
-     * {@value #BY_POSITION} if the recipe has a position command. Programs without a volume omit this key.
+     * The metadata key that shows how the cluster starts again after a full stop. The value is {@value #BY_POSITION} if
+     * the recipe has a position command, which finds the member with the most recent data, and otherwise
+     * {@value #BY_MAJORITY}. Programs without a volume omit this key.
      */
     public static final String RECOVERY_KEY = PREFIX + "recovery";
 
     public static final String BY_MAJORITY = "majority";
     public static final String BY_POSITION = "position";
 
-    /** The reason for which a member that uses a client library is unready. It is read in place of {@code check}. */
+    /**
+     * The metadata key under which a client library publishes why its member is unready. If the metadata has no
+     * {@code check}, this value is used instead.
+     */
     public static final String UNREADY_REASON_KEY = PREFIX + "unready-reason";
 
     public static SupervisorStatus of(Map<String, String> metadata) {
@@ -66,7 +76,7 @@ public record SupervisorStatus(
                 metadata.getOrDefault(PREFIX + "check", metadata.getOrDefault(UNREADY_REASON_KEY, "")));
     }
 
-    /** Returns the node's own, bounded explanation of why it is not ready, or an empty string. */
+    /** Returns the node's own explanation of why it is not ready, limited in length, or an empty string. */
     public String message() {
         return Printable.line(waitingFor.isEmpty() ? check : "waiting for " + waitingFor, Printable.MAX_MESSAGE_LENGTH);
     }

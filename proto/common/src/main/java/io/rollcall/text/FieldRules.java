@@ -34,7 +34,10 @@ public record FieldRules(Function<String, RuntimeException> refusal) {
         atMost("metadata", bytes, MAX_METADATA_BYTES, "bytes in total");
     }
 
-    /** Checks the name of a run. It appears in the gateway's own advice, so it must not be able to form a sentence. */
+    /**
+     * Checks the name of a run. The gateway includes the name in its advice to operators, so spaces are refused: a node
+     * could otherwise insert its own instructions there.
+     */
     public void checkRun(String run) {
         checkText("run", run, 1, MAX_NAME_LENGTH);
         if (!RUN.matcher(run).matches()) {

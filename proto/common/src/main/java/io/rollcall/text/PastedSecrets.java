@@ -16,12 +16,18 @@ public final class PastedSecrets {
     private static final String HIDDEN = "***";
     private static final Pattern OPTION = Pattern.compile("--[a-z][a-z0-9-]*");
 
-    /** Also matches without the suffix, because that is the name under which a user would pass the secret itself. */
+    /**
+     * Matches the options that name a secret's file. The suffix {@code -file} is optional, because a user who passes
+     * the secret itself is likely to omit it.
+     */
     private static final Pattern SECRET_OPTION = Pattern.compile("--[a-z-]*(key|login|password|secret|token)(-file)?");
 
     private final Map<String, String> replacements = new HashMap<>();
 
-    /** Finds the arguments from a secret's option up to the next option, because a shell splits an unquoted secret. */
+    /**
+     * Finds the arguments that may contain a secret. These are all arguments between a secret's option and the next
+     * option, because a shell splits an unquoted secret at its spaces.
+     */
     public PastedSecrets(String... arguments) {
         boolean isInSecret = false;
         boolean expectsSecret = false;

@@ -142,7 +142,10 @@ public final class ApiPart {
         nodes.registry().freshness().poll(base.threads(), this::disconnectNodesIfOutdated, STATUS_INTERVAL);
     }
 
-    /** An outdated gateway cannot read new changes, so the nodes that stayed connected would never receive one. */
+    /**
+     * Disconnects the nodes if the other gateways have switched to a storage format that this version cannot read.
+     * Nodes that stayed connected here would never receive another change.
+     */
     private void disconnectNodesIfOutdated() {
         if (cluster.isOutdated()) {
             nodePort.disconnectNodes();

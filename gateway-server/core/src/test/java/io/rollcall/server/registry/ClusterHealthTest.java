@@ -319,7 +319,7 @@ class ClusterHealthTest {
 
         List<String> phrases = List.of("cluster reset", "when-empty", "volume recover");
         assertThat(phrases).filteredOn(forTheNode::contains).containsExactly(expected.split(", "));
-        // An issue names the policy in its first advice.
+        // An issue mentions the bootstrap policy in its remedy, so its last resort omits it.
         assertThat(phrases)
                 .filteredOn(issues().get(0).lastResort()::contains)
                 .containsExactly(expected.replace(", when-empty", ""));

@@ -65,8 +65,9 @@ public final class EnrollPort implements AutoCloseable {
     }
 
     /**
-     * Begins to serve the connections, which are closed until then. Call this once the node port is open, because nodes
-     * that find only this port assume that the node port has moved, and all renew their credentials.
+     * Starts to serve requests. Until this call, the port closes each connection. Call this method once the node port
+     * is open: nodes that can reach only the enrollment port assume that the node port has moved, and would all renew
+     * their credentials to learn its address.
      */
     public void serve() {
         isServing = true;

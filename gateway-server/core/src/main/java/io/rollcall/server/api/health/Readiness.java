@@ -50,11 +50,13 @@ public record Readiness(
     }
 
     /**
-     * Returns whether the namespace's node list is complete enough for Prometheus to drop the targets that it lacks.
+     * Returns whether the namespace's node list may be served to Prometheus. Prometheus stops scraping any target that
+     * the list omits, so an incomplete list is worse than none.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
-        // A gateway that has lost etcd cannot write either, but it serves its last list and reports the age (R2).
-        // An in-memory registry is empty after a restart, until the running nodes have had time to register again.
+        // While the store is unwritable, the list cannot be updated, so it is not served. A gateway that has lost etcd
+        // is an exception: it serves its last list, and reports the age (R2). An in-memory registry is empty after a
+        // restart, so its list is incomplete until the running nodes have had time to register again.
         return isServing()
                 && (isStale() || registry.storeHealth().isWritable())
                 && (cluster.storage().isDurable() || sweeper.hasCompleteNodeList(namespace));

@@ -31,7 +31,7 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
         private final LongAdder sent = new LongAdder();
         private volatile @Nullable HeartbeatResponse latest;
 
-        /** A namespace with both legacy and other clients can have two timings. */
+        /** A second cached acknowledgment, because legacy clients can have a different timing than the other nodes. */
         private volatile @Nullable HeartbeatResponse previous;
     }
 

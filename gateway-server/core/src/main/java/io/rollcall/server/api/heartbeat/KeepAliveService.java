@@ -183,7 +183,8 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         isClosed = true;
         RenewableSession session = lastSession;
         lastSession = null;
-        // A gateway that is behind closes the streams of healthy nodes, which need time to move to another gateway.
+        // A gateway that has missed changes closes the streams itself (R2). Those nodes are healthy and need time to
+        // move to another gateway, so their streams are not recorded as broken.
         if (session != null && !service.freshness().isBehind()) {
             session.recordBrokenStream(lastRenewedAt, service.renewer().now());
         }

@@ -253,7 +253,10 @@ public final class GatewayMetrics implements AutoCloseable {
         }
     }
 
-    /** The label {@code namespace} puts this metric into a team's own scrape, whose alert rules need it too. */
+    /**
+     * Adds the metric with which alert rules skip muted clusters. It has the label {@code namespace}, so a team that
+     * scrapes only its own namespaces receives it too.
+     */
     public void addMuteMetrics(Mutes mutes) {
         addNamespaceGauge(
                 "rollcall.health.muted",

@@ -6,7 +6,10 @@ import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import java.util.Map;
 
-/** A gauge whose series are all set before each scrape. It registers only new series, which is the expensive step. */
+/**
+ * A gauge with labels, whose series are all replaced before each scrape. Registering a series with Micrometer is
+ * expensive, so that happens only when the set of labels changes.
+ */
 final class LabeledGauge {
 
     private final MultiGauge gauge;

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class NamespaceSeries {
     static final Duration MAX_AGE = Duration.ofSeconds(1);
 
-    /** The value of another label cannot imitate this label, because the text format escapes its quotes. */
+    /**
+     * Matches the label {@code namespace}. Text in the value of another label cannot match, because the text format
+     * escapes quotes in values.
+     */
     private static final Pattern LABEL = Pattern.compile("[{,]namespace=\"([a-z0-9-]+)\"");
 
     private final Supplier<String> metrics;
@@ -48,7 +51,8 @@ public final class NamespaceSeries {
     /** Returns the series of the matching namespaces in Prometheus' text format. */
     public String scrape(Predicate<String> canView) {
         Snapshot snapshot = snapshot();
-        // The snapshot may describe a deleted namespace whose name now belongs to another user.
+        // Since the snapshot was taken, a namespace may have been deleted, and another tenant may have taken its name.
+        // Select only the namespaces whose ID is unchanged.
         List<String> visible = namespaceIds.get().entrySet().stream()
                 .filter(snapshot.namespaceIds().entrySet()::contains)
                 .map(Map.Entry::getKey)

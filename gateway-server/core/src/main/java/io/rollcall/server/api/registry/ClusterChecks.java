@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends conflicts without terms, which no request does (L5). Must be used by one thread at a time. */
+/**
+ * Periodically clears the leader conflicts of clusters without terms. Such a conflict ends when one of the two nodes
+ * stops reporting itself, so there is no request that could clear it (L5). Must be used by one thread at a time.
+ */
 public final class ClusterChecks {
     public static final Duration INTERVAL = Duration.ofMillis(250);
 

@@ -20,9 +20,11 @@ public final class ReadService {
     private ReadService() {}
 
     /**
-     * Returns the revision that a read must include, or 0 if the position belongs to another registry. The branch is
-     * not needed, and would not suffice: an unknown branch may be lost, or may be that of a new owner whose changes
-     * have not arrived yet. {@link ReadBarrier#verifyPositions} distinguishes these cases.
+     * Returns the revision that a read must include, or 0 if the position belongs to another registry.
+     *
+     * <p>The position's branch is ignored. An unknown branch may have been lost in a restore, or may belong to a new
+     * owner whose changes have not arrived yet. Only the store can distinguish these cases, which
+     * {@link ReadBarrier#verifyPositions} does.
      *
      * @throws io.rollcall.server.base.error.RefusedException if the revision is negative
      */

@@ -43,7 +43,9 @@ public final class RecoveryService {
                 .build());
     }
 
-    /** An ephemeral node cannot be a member with a disk, so it could not serve any epoch that it opened. */
+    /**
+     * Refuses an ephemeral node. It cannot be a member with a disk, so it could not serve the cluster that it recovers.
+     */
     private void requireNotEphemeral(Caller.NodeCaller caller) {
         String namespace = caller.namespace().value();
         if (enrollment.namespaces().find(namespace).isEmpty()) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts the registry's state to protobuf messages. Thread-safe. */
 public record RegistryMessages(Leases leases, Clock clock) {
     /**
-     * How long an encoded message that contains a node's {@code last_seen} time may be cached. Guarantee D3 allows
+     * How long an encoded message that contains a node's {@code last_seen} time may be cached. Guarantee D1 allows
      * {@code last_seen} to be up to one second out of date, and caching uses half of that allowance.
      */
     public static final long CACHE_TTL_NANOS = Duration.ofMillis(500).toNanos();
@@ -171,7 +171,10 @@ public record RegistryMessages(Leases leases, Clock clock) {
         return instant.getEpochSecond() + instant.getNano() / NANOS_PER_SECOND;
     }
 
-    /** In the legacy field {@code requesting_node_id}, 0 excludes no node. Only the newer field can exclude node 0. */
+    /**
+     * Returns the ID of the node to omit from a list, or {@link NodeId#NONE}. In the legacy field
+     * {@code requesting_node_id}, 0 means no node, so only {@code excluded_node_id} can exclude node 0.
+     */
     static int excludedId(GetNodesRequest request) {
         int requesting = (int) NodeFields.atLeast("requesting_node_id", request.getRequestingNodeId(), 0);
         if (!request.hasExcludedNodeId()) {

@@ -224,7 +224,11 @@ public record RegistryService(
                 listExecutor);
     }
 
-    /** For a command that scans the nodes on the writer thread, even if it changes nothing. */
+    /**
+     * Refuses the call at once if the caller has exceeded its write rate. Most commands are still accepted in that case
+     * if they change nothing. Use this method for one that scans all nodes on the shared writer thread, which is
+     * expensive even without a change.
+     */
     static void requireWithinRate() {
         DeferredRefusal.current().ifPresent(refusal -> {
             throw refusal;

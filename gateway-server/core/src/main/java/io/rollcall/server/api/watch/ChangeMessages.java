@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * encodings, which expire after {@link RegistryMessages#CACHE_TTL_NANOS}. Thread-safe.
  */
 public final class ChangeMessages {
-    /** Watchers that have fallen behind are spread over the whole history, and must not evict each other's changes. */
+    /**
+     * The cache has room for a whole history. Watchers that have fallen behind read different parts of the history, and
+     * would evict each other's entries from a smaller cache.
+     */
     private static final int CACHE_SIZE = RegistryStore.RETAINED_ENTRIES;
 
     // Large changes use only the first slots, which bounds the memory of the cache.

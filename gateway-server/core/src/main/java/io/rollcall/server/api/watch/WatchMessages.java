@@ -106,9 +106,9 @@ final class WatchMessages implements WatchSink {
     }
 
     /**
-     * Returns the room for nodes or changes in the next message. All watchers receive a batch at the same time, and may
-     * also resync together. Full messages could then exceed the namespace's quota of buffered bytes, which would close
-     * the streams.
+     * Returns the number of bytes that are available for nodes or changes in the next message. The result is lower
+     * while the namespace's buffers are filling up. All watchers receive a batch at the same time, so full-size
+     * messages could exceed the namespace's quota of buffered bytes, which would close the streams.
      */
     private int maxEntryBytes(int otherBytes) {
         return memory.messageLimit(maxBytes() + otherBytes) - otherBytes;

@@ -60,7 +60,8 @@ public record WatchService(
     }
 
     private CompletableFuture<NamespaceState> awaitState(WatchNodesRequest request, NamespaceRegistry namespace) {
-        // Include the current revision, because the feed receives a state slightly later than other reads do.
+        // Also wait for the current revision. The feed receives each state slightly later than other reads do, so the
+        // watch could otherwise start from an older state than a read has already returned.
         return ReadService.await(
                 namespace,
                 Longs.max(

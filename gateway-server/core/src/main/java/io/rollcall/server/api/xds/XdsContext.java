@@ -15,7 +15,8 @@ import java.util.function.ToLongFunction;
  * The gateway components that an {@link XdsApi} depends on.
  *
  * @param feed notifies the xDS streams of changes to each namespace's nodes and leader
- * @param requireAnsweredWrites refuses a new stream if the feed lacks a write that the gateway has answered (R1)
+ * @param requireAnsweredWrites throws a refusal if this gateway has answered a write that has not reached the feed yet,
+ *     so that a new stream cannot miss that write (R1)
  * @param nacks the listener for responses that clients reject
  * @param maxBufferedBytes returns the maximum number of response bytes that may be buffered for a namespace
  * @param timers a scheduler whose tasks must not block

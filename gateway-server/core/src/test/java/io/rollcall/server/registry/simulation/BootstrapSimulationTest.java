@@ -138,13 +138,15 @@ class BootstrapSimulationTest {
             } else if (runOf(member) < lastRun
                     && (member.storage.hasBeenReady || !member.isEligible)
                     && random.nextInt(6) == 0) {
-                startNextRun(member); // A node that is not leader-eligible cannot repeat a run that it has missed.
+                // A member starts its next run after it has been ready. A node that is not leader-eligible does not
+                // wait for that, because it could never start a run that it has missed.
+                startNextRun(member);
             } else {
                 member.step(members, checker);
             }
         }
 
-        /** The node moves on whether or not its deregistration arrives. */
+        /** Deregisters the node, and restarts it in its next run, even if the deregistration is lost. */
         private void startNextRun(SimulatedMember member) {
             RemoveNode removal =
                     new RemoveNode(member.id, member.session.incarnation, RemoveNode.Kind.STOP, "", Instant.EPOCH);
@@ -174,7 +176,8 @@ class BootstrapSimulationTest {
             } else if (kind < 34) {
                 reset();
             } else if (kind < (lastRun == 0 ? 40 : 37)) {
-                // Several runs have more epochs, so a loss of the registry ends more of their trials with an exception.
+                // With several runs, this fault is injected less often. Those trials have more epochs, so a lost
+                // registry more often leads to one of the cases that SafetyChecker exempts, which ends the trial.
                 gateway.loseRegistry();
                 checker.onRegistryLost();
             } else if (kind < 46) {
@@ -192,7 +195,8 @@ class BootstrapSimulationTest {
             member.session.isCutOff = false;
             member.session.isIsolated = false;
             expireIf(member, node -> !node.session().incarnation().matches(member.session.incarnation));
-            // The last run would otherwise never end, and keep late nodes from repeating their runs.
+            // The last run never ends, so a node that is still waiting for an earlier run would wait forever. Move it
+            // on to its next run.
             if (runOf(member) < lastRun
                     && Integer.toString(lastRun)
                             .equals(gateway.state.bootstrap().run())) {

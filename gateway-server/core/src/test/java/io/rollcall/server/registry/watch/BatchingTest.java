@@ -98,7 +98,7 @@ class BatchingTest {
     @EnumSource
     void w3_ofAllDepartures_onlyARevocationNeverWaits(RemoveNode.Kind kind) {
         beginBatch(WATCHERS, Limit.ENTRIES);
-        for (int node = 1; node <= 7; node++) { // These are more than the burst allowance.
+        for (int node = 1; node <= 7; node++) { // More changes than a burst of urgent flushes allows.
             alpha.node(node).remove(node, kind).commit();
             pool.runAll();
         }
@@ -132,7 +132,9 @@ class BatchingTest {
         assertThat(unsent()).isZero();
     }
 
-    /** Without batching, a watcher survives a burst that fills the whole history before the pool runs. */
+    /**
+     * A burst that exactly fills the history causes no resync without batching, so it must cause none with batching.
+     */
     @ParameterizedTest
     @EnumSource
     void w3_aBurstAfterDelayedChanges_causesNoResync_andTheHistoryShrinksAgain(Limit limit) {

@@ -24,7 +24,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plays histories through the registry's commands. The idle time is 60 minutes, and certificates last for 180. */
+/**
+ * Runs sequences of events through the registry's commands, and checks the verdict. The idle time is 60 minutes, and
+ * certificates last for 180 minutes.
+ */
 class IdleRuleTest {
     private final SynchronousNamespace alpha = new SynchronousNamespace();
     private final Map<Integer, Certificate> certificates = new HashMap<>();
@@ -34,7 +37,7 @@ class IdleRuleTest {
     private boolean isCurrent = true;
     private Observation last = observation();
 
-    /** The gateway observes the namespace only during "wait", whose argument is in minutes, and at the end. */
+    /** The step "wait N" lets N minutes pass. The gateway observes the namespace only during a wait, and at the end. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             wait 59                                                  | WAITING

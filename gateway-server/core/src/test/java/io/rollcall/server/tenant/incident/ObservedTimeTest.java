@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ObservedTimeTest {
     private final TestNamespaces.Store store = new TestNamespaces.Store();
 
-    /** Each number is a call at that second. An exclamation mark is the first call of a gateway that has no peers. */
+    /**
+     * Each number in the first column is a call of {@code extend} at that second. An exclamation mark denotes the first
+     * call after the start of a gateway that has no peers.
+     */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             0! 10 20 30         | 40  |

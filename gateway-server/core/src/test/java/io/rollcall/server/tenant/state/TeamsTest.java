@@ -144,7 +144,10 @@ class TeamsTest {
         }
     }
 
-    /** "own" adds a namespace as the team's administrator, and "end" deletes the team. */
+    /**
+     * Runs one step of a test case. The verb "own" adds a namespace as the team's administrator, and "end" deletes the
+     * team.
+     */
     private static void run(Namespaces gateway, String verb, String argument)
             throws IOException, ChangeRefusedException {
         Teams teams = gateway.teams();
