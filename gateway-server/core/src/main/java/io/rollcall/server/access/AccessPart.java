@@ -35,7 +35,10 @@ public record AccessPart(
         Connections connections,
         Authenticator authenticator,
         NodeCredentialMonitor nodeCredentials) {
-    /** Detecting that the gateway is behind uses most of the 5 s that I2 allows, so streams must close soon after. */
+    /**
+     * How often to check whether this gateway is behind, that is, may have missed a revocation. A revocation must close
+     * streams within 5 s (I2). Detecting that the gateway is behind takes most of that time, so this interval is short.
+     */
     private static final Duration BEHIND_CHECK_INTERVAL = Duration.ofMillis(200);
 
     /**

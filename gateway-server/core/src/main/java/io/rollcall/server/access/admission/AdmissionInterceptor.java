@@ -138,7 +138,10 @@ public record AdmissionInterceptor(
             calls = new OpenCalls(budget.of(namespace));
         }
 
-        /** Returns the rate limiters, which are replaced when the quotas change. Only a replacement locks. */
+        /**
+         * Returns the namespace's rate limiter, and first replaces it if the quotas have changed. Only that replacement
+         * takes a lock.
+         */
         NamespaceRateLimiter rateLimiter(Quotas limits) {
             NamespaceRateLimiter current = limiter;
             return current != null && current.quotas().equals(limits) ? current : replaceIfOutdated(limits);

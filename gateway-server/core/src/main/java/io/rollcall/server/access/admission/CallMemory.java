@@ -27,8 +27,10 @@ public interface CallMemory {
     void setRetainedBytes(long bytes);
 
     /**
-     * Returns the size in bytes to which the service should limit its next message, if it can split its output. That
-     * is {@code wanted}, unless the namespace's buffers are filling up. It is then a size that no quota refuses.
+     * Returns the size in bytes to which a service that can split its output should limit its next message.
+     *
+     * <p>Normally, the result is {@code wanted}. If the namespace's buffers are filling up, the result is small enough
+     * that the message does not count against any quota.
      */
     default int messageLimit(int wanted) {
         return wanted;

@@ -20,8 +20,11 @@ final class NamespaceRateLimiter {
     static final int BURST_SECONDS = 5;
 
     /**
-     * The debt of reads beyond which no more is charged. A registration is charged for its list, but is not refused for
-     * that debt, so a wave of registrations could otherwise block the namespace's reads for hours.
+     * The limit on how far the read bucket's balance can fall below zero, in seconds of the read rate.
+     *
+     * <p>The reply to a registration lists the nodes, and is charged as reads, but a registration is not refused for a
+     * lack of read tokens. Without this limit, a wave of registrations could build up a debt that blocks the
+     * namespace's reads for hours.
      */
     private static final long MAX_DEBT_SECONDS = 60;
 
@@ -48,9 +51,11 @@ final class NamespaceRateLimiter {
     }
 
     /**
-     * Counts a write against the rates of its node and of the namespace. A node that has exceeded its own rate may use
-     * only the upper half of the namespace's bursts, so the other nodes keep the whole rate (I4). That includes the
-     * burst of reads, because the reply to a registration is a list.
+     * Counts a write against the rate limits of its node and of the namespace.
+     *
+     * <p>A node that has exceeded its own limit is admitted only while the namespace's write and read buckets are both
+     * more than half full. It therefore cannot use up the rate that the other nodes need (I4). The read bucket matters
+     * because the reply to a registration lists the nodes, and is charged as reads.
      *
      * @return the refusal to defer if the node has exceeded its own rate (see {@code DeferredRefusal})
      * @throws RefusedException if the namespace has no capacity for this write

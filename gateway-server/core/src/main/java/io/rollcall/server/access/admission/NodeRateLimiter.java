@@ -63,7 +63,8 @@ final class NodeRateLimiter {
         long now = ticker.read();
         long last = sweptAt.get();
         if (now - last >= SECOND.toNanos() && sweptAt.compareAndSet(last, now)) {
-            // A write that races with the removal may go uncounted, but only if the node still has its whole burst.
+            // A write that races with the removal of its bucket may go uncounted. That is harmless, because only full
+            // buckets are removed.
             buckets.values().removeIf(bucket -> bucket.getAvailableTokens() >= capacity());
         }
     }

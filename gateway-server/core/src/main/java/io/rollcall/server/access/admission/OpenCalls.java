@@ -137,8 +137,9 @@ public final class OpenCalls {
     }
 
     /**
-     * Returns whether a reply would leave half of {@code Quotas.bufferedBytes} free, and fits the budget twice. Nothing
-     * is reserved, so the margins are for the replies of other threads.
+     * Returns whether a reply would fit with room to spare: half of {@code Quotas.bufferedBytes} would remain free, and
+     * the memory budget has room for twice the reply. This method reserves nothing, so the margins allow for replies
+     * that other threads send in the meantime.
      */
     boolean hasAmpleRoomForReply(long bytes, Quotas quotas) {
         return buffered.get() + bytes <= quotas.bufferedBytes() / 2
@@ -146,8 +147,9 @@ public final class OpenCalls {
     }
 
     /**
-     * Reserves buffer space for an incomplete request, of which each byte costs the budget {@code budgetFactor}.
+     * Reserves buffer space for an incomplete request.
      *
+     * @param budgetFactor the number of bytes that the memory budget is charged for each byte of the request
      * @throws RefusedException if the namespace would exceed {@code Quotas.bufferedBytes}
      */
     void reserveRequest(long bytes, int budgetFactor, Quotas quotas) {

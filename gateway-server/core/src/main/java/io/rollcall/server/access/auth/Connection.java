@@ -123,7 +123,7 @@ public final class Connection {
         return Instant.ofEpochMilli(Math.max(presentedAtMillis, streamOpenAtMillis));
     }
 
-    /** Returns empty if no token has been accepted on this connection. */
+    /** Returns the credentials that were last used on this connection, or empty if no token has been accepted on it. */
     Optional<CredentialUse> credentialUse() {
         return Optional.ofNullable(last)
                 .map(Authentication::token)

@@ -15,11 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the connections and streams whose credentials are no longer valid (I2).
+ * Closes the connections and streams whose credentials are no longer valid (I2). One check of all connections of a
+ * namespace is called a sweep.
  *
- * <p>Tenants take turns, and then their namespaces, and each turn is a separate task. A tenant with many or expensive
- * connections therefore delays neither the revocations of others nor the thread's watchdog heartbeat (I4). A
- * namespace's next sweep starts on schedule, even if other namespaces are still being swept.
+ * <p>A single thread sweeps all namespaces, and a tenant may have many connections that are expensive to check. The
+ * work is therefore split into tasks of about 5 ms. Tenants take turns running a task, and so do the namespaces of a
+ * team. A large tenant thus cannot delay the revocations of other tenants (I4), or make the thread appear hung to the
+ * watchdog.
+ *
+ * <p>A namespace's next sweep starts on schedule, even if other namespaces are still being swept.
  */
 public final class ConnectionSweeper {
     private static final Logger log = LoggerFactory.getLogger(ConnectionSweeper.class);

@@ -65,7 +65,7 @@ public final class Connections {
     private final Freshness freshness;
     private final Clock clock;
     private final Map<NamespaceName, Set<Connection>> open = new ConcurrentHashMap<>();
-    /** The connections that count against the budget. */
+    /** The connections that were charged to their namespace's budget, and must be released when they close. */
     private final Set<Connection> admitted = ConcurrentHashMap.newKeySet();
 
     /** The open connections of each caller, oldest first. Most callers have a single connection. */
@@ -249,15 +249,17 @@ public final class Connections {
     }
 
     /**
-     * Refuses a call while this gateway is behind, because the change that the gateway lacks may have revoked the
-     * caller's credentials (I2). Health checks are exempt, so that they can report this condition.
+     * Refuses a call while this gateway is behind, which means that it lacks a change that another gateway has. That
+     * change may have revoked the caller's credentials (I2). Health checks are exempt, so that they can report this
+     * condition.
      *
      * @param required the credentials that the call's method requires
      */
     void requireNotBehind(Connection connection, RequiredCredentials required) {
         if (required != RequiredCredentials.CERTIFICATE && freshness.isBehind()) {
             if (required == RequiredCredentials.DISCOVERY) {
-                // xDS clients retry on the same connection, so they would never reach another gateway.
+                // An xDS client retries a refused call on the same connection. Close the connection, so that the client
+                // can reach another gateway.
                 connection.disconnect();
             }
             throw RefusedException.gatewayBehind();

@@ -8,6 +8,7 @@ import java.time.Instant;
  *
  * @param certificate the lifetime of the certificate or of a CA in its path, whichever expires first
  * @param presentedAt the time of the latest call in which the token was accepted
- * @param activeAt like {@code presentedAt}, but later if a stream has remained open
+ * @param activeAt the later of {@code presentedAt} and the last time at which the connection was found to have an open
+ *     stream that needs a token
  */
 public record CredentialUse(Lifetime certificate, Lifetime token, Instant presentedAt, Instant activeAt) {}

@@ -25,7 +25,10 @@ public record LastRefusal(
         REGISTRATION
     }
 
-    /** What shows that the refused caller was the node, strongest first. */
+    /**
+     * How certain it is that the refused caller really was the node. The constants are ordered from strongest to
+     * weakest.
+     */
     public enum Evidence {
         /** The caller has proved that it has the node's key or the join token's secret. */
         VERIFIED,
@@ -62,7 +65,10 @@ public record LastRefusal(
         return evidence == Evidence.VERIFIED;
     }
 
-    /** Returns whether the gateway has refused the certificate or the token of the node itself. */
+    /**
+     * Returns whether the node is locked out: the caller is known to be the node, and its certificate or token was
+     * refused.
+     */
     public boolean isLockout() {
         return isVerified() && (stage == Stage.CERTIFICATE || stage == Stage.TOKEN);
     }

@@ -28,17 +28,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this gateway's last refusal of each node and join token in memory. A refusal ends when the node passes its
- * stage or is removed, when the namespace is no longer served, or after {@link #MAX_AGE}.
+ * Remembers why this gateway last refused each node and each join token. The refusals are kept only in memory.
  *
- * <p>Each namespace has one bounded table for each kind of {@link Evidence}, so a refusal can neither replace nor evict
- * one that has stronger evidence or belongs to another tenant (I1). Thread-safe; no method waits for I/O.
+ * <p>A refusal is forgotten when the node passes the {@link Stage} at which it was refused, when the node is removed,
+ * when the namespace is no longer served, or after {@link #MAX_AGE}.
+ *
+ * <p>Any client can claim to be a node, and so cause refusals in that node's name. Each namespace therefore has a
+ * separate bounded table for each kind of {@link Evidence} of the client's identity. A refusal can neither replace nor
+ * evict one that has stronger evidence or belongs to another tenant (I1).
+ *
+ * <p>Thread-safe. No method waits for I/O.
  */
 public final class LastRefusals implements RegistryListener {
-    /** A node that keeps retrying renews its refusal, and the audit log has the older ones. */
+    /**
+     * How long a refusal is kept. A node that keeps retrying is refused again within this time, and older refusals
+     * remain in the audit log.
+     */
     static final Duration MAX_AGE = Duration.ofMinutes(15);
 
-    /** A table has room for this many refusals, and for one more per listed node, which the quotas limit. */
+    /**
+     * Each table holds this many refusals, plus one for each node that the namespace lists. The quotas limit the number
+     * of those nodes.
+     */
     static final int SPARE_CAPACITY = 256;
 
     private final Clock clock;
@@ -48,7 +59,7 @@ public final class LastRefusals implements RegistryListener {
         this.clock = clock;
     }
 
-    /** Does nothing unless the caller is a node of a served namespace. */
+    /** Records a refusal of the caller. Does nothing unless the caller is a node of a served namespace. */
     public void put(@Nullable Caller caller, LastRefusal refusal) {
         if (caller instanceof NodeCaller node) {
             tables(node.namespace()).ifPresent(tables -> tables.put(node.node(), refusal));
@@ -60,9 +71,12 @@ public final class LastRefusals implements RegistryListener {
     }
 
     /**
-     * Keeps a refusal of the node's clock apart from its other refusals, until the result of its next renewal. Such a
-     * node passes the later stages while its credentials last, and is then refused for their expiry. Either event would
-     * otherwise erase the cause.
+     * Records that a node was refused because its clock is wrong. The record is kept until the result of the node's
+     * next renewal.
+     *
+     * <p>A node with a wrong clock cannot renew its credentials. It keeps connecting successfully while they last, and
+     * is then refused because they have expired. Either event would erase an ordinary refusal, and with it the real
+     * cause, so this one is stored separately.
      */
     public void putClockSkew(@Nullable NodeCaller node, LastRefusal refusal) {
         if (node != null) {
@@ -81,7 +95,7 @@ public final class LastRefusals implements RegistryListener {
                 .orElse(Set.of());
     }
 
-    /** Forgets the caller's refusals at this stage and at the earlier ones. */
+    /** Records that the caller has passed a stage, and forgets its refusals at that stage and at earlier ones. */
     public void passed(@Nullable Caller caller, Stage stage) {
         if (caller instanceof NodeCaller node) {
             tables(node.namespace()).ifPresent(tables -> tables.passed(node.node(), stage));
@@ -93,7 +107,10 @@ public final class LastRefusals implements RegistryListener {
         return find(namespace, node);
     }
 
-    /** Returns the nodes that have a recent refusal, other than one that any client could have caused. */
+    /**
+     * Returns the nodes that were refused recently. Ignores refusals in which the client only claimed to be the node,
+     * because anyone could have caused those.
+     */
     public Set<NodeId> nodesOf(NamespaceName namespace) {
         return tables(namespace)
                 .map(tables -> tables.nodesAfter(clock.instant().minus(MAX_AGE)))
@@ -128,7 +145,10 @@ public final class LastRefusals implements RegistryListener {
         namespaces.remove(namespace);
     }
 
-    /** Every gateway receives the commits, so a registration at one gateway ends the refusals at the others too. */
+    /**
+     * Forgets the refusals of nodes that have registered or were removed. Every gateway receives each commit, so a node
+     * that registers at one gateway also clears its refusals at the other gateways.
+     */
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         Tables tables = namespaces.get(namespace);
@@ -145,7 +165,8 @@ public final class LastRefusals implements RegistryListener {
                             .isEmpty()) {
                 tables.passed(changed.node().id(), Stage.REGISTRATION);
             } else if (entry.change() instanceof Change.NodeRemoved removed) {
-                // Without the node's heartbeats, a refusal from which it had recovered would seem current again.
+                // The node may have recovered from a refusal, which only its later heartbeats show. Its removal erases
+                // those heartbeats, so the old refusal would appear current again.
                 tables.passed(removed.node(), Stage.REGISTRATION);
             }
         }

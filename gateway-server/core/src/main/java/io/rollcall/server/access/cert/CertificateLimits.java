@@ -25,8 +25,8 @@ public final class CertificateLimits {
     private static final int MAX_DSA_BITS = 3072; // the largest sizes in FIPS 186-4 §4.2
     private static final int MAX_DSA_SUBGROUP_BITS = 256;
 
-    // Validation compares every name with every name constraint, and combines the policies of all certificates on a
-    // path.
+    // The cost of validation grows with the following sizes, because it compares every name with every name constraint,
+    // and combines the policies of all certificates on a path.
     private static final int MAX_NAMES = 100;
     private static final int MAX_NAME_CONSTRAINTS_BYTES = 1024;
     private static final int MAX_POLICIES_BYTES = 1024;

@@ -25,7 +25,9 @@ public final class GatewayCa {
     public static final int LIFETIME_YEARS = 10;
     private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(90);
 
-    /** A client whose clock is slow must not refuse a certificate that has just been issued. */
+    /**
+     * How long before its issue a certificate becomes valid, so that a client whose clock is slow does not refuse it.
+     */
     private static final Duration BACKDATE = CertificateAuthority.CA_BACKDATE;
 
     private static final int KEY_CERT_SIGN = 5; // Bit index in KeyUsage, RFC 5280 §4.2.1.3
@@ -38,7 +40,10 @@ public final class GatewayCa {
         this.clock = clock;
     }
 
-    /** Creates a self-signed CA. Its name includes the time, so that the old and new CA of a rotation differ. */
+    /**
+     * Creates a self-signed CA. Its name includes the current time, so that the old and the new CA have different names
+     * when the CA is rotated.
+     */
     public static Credential generate(Clock clock) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Instant end = now.atOffset(ZoneOffset.UTC).plusYears(LIFETIME_YEARS).toInstant();

@@ -8,9 +8,11 @@ public record Lifetime(Instant start, Instant end) {
     private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(30);
 
     /**
-     * Returns whether a replacement is overdue at the given time, which it is in the last tenth of the lifetime, but at
-     * most 30 days before the end. Automatic renewal comes earlier: SPIRE renews after half of the lifetime,
-     * cert-manager after two thirds, and Kubernetes renews its tokens after 80%.
+     * Returns whether the credential should have been renewed by the given time. Renewal is overdue in the last tenth
+     * of the lifetime, or in the last 30 days if that is shorter.
+     *
+     * <p>Common tools renew earlier than that: SPIRE after half of the lifetime, cert-manager after two thirds, and
+     * Kubernetes after 80% of a token's lifetime.
      */
     public boolean isRenewalOverdue(Instant time) {
         // Duration.dividedBy is slow, and this method runs for every node.

@@ -18,7 +18,8 @@ import javax.security.auth.x500.X500Principal;
  * The entries of one CRL, and the fields that determine whether another CRL supersedes it (RFC 5280 §5.2.3).
  *
  * @param signer the CA in the trust bundle that has signed the CRL, or empty if the CRL is unverified
- * @param isNamesake whether the CRL is unverified, although a CA in the bundle has the name of its issuer
+ * @param isNamesake whether the CRL is unverified although a CA in the bundle has the same name as its issuer. The CRL
+ *     then comes from a different CA of that name, whose serial numbers may overlap.
  * @param keyId the authority key identifier
  * @param distributionPoint the issuing distribution point extension in hex, or empty if the CRL is not partitioned
  * @param serials the encoded serial numbers, which need a quarter of the memory of a {@code HashSet<BigInteger>}
@@ -83,7 +84,10 @@ record ParsedCrl(
                 .orElseGet(() -> Extensions.mayBeSameKey(keyId, Extensions.subjectKeyId(ca)));
     }
 
-    /** Returns whether the signer could be an intermediate CA below the bundle, whose certificate clients send. */
+    /**
+     * Returns whether the CRL's signer could be an intermediate CA that a CA in the bundle has issued. An intermediate
+     * CA is trusted even if it is not in the bundle, because clients send its certificate in their chains.
+     */
     boolean maySignerChainTo(TrustBundle bundle) {
         boolean isRoot =
                 signer.isPresent() && signer.get().getIssuerX500Principal().equals(issuer);

@@ -15,7 +15,7 @@ import java.util.List;
 
 /** Reads PEM files. Every error message includes the file's purpose, its path and the expected content. */
 public final class PemFile {
-    // One thread parses the files of all tenants, so their sizes are limited (I4).
+    // The size limits of files. One thread parses the files of all tenants, so a huge file would delay the others (I4).
     private static final int MAX_BYTES = 1 << 20;
     static final int MAX_CRL_BYTES = 4 << 20; // about 80,000 entries in PEM
 

@@ -27,10 +27,12 @@ import javax.security.auth.x500.X500Principal;
  * would only keep an even older CRL active. The rejection would also block the other changes in the same reload, such
  * as the revocation of a signing key.
  *
- * <p>For the same reason, a CRL that no CA in the trust bundle has signed only raises an alarm. Such a CRL is typically
- * left over after its CA was removed. Its entries stay in effect, because a removed intermediate CA may still be
- * trusted through its root. If another CA in the bundle has the same name, the entries do not apply to the certificates
- * of that CA, because it may reuse the serial numbers.
+ * <p>When a CA is removed from the trust bundle, its CRL is often left in the file, where it can no longer be verified.
+ * That CRL is also accepted with an alarm. Its entries stay in effect, because a removed intermediate CA may still be
+ * trusted through its root.
+ *
+ * <p>A different CA in the bundle may have the same name as the removed one, and may reuse its serial numbers. The
+ * leftover CRL is then called a namesake, and does not apply to the certificates of the CA in the bundle.
  *
  * @param source the purpose and path of the file, for error messages
  * @param lifetime the period from {@code thisUpdate} to {@code nextUpdate} of the verified CRL that is due first
@@ -43,7 +45,10 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
     private static final int MAX_ISSUER_BYTES = 2048; // A parsed name is far larger than the budget assumes for a CRL.
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
 
-    /** The latest large file for each purpose. It takes seconds to parse, and is loaded again once it is stored. */
+    /**
+     * The most recently parsed large CRL file for each purpose. A file is loaded once to validate it and again after it
+     * has been stored, and parsing a large one takes seconds.
+     */
     private static final Cache<String, Parsed> LATEST =
             Caffeine.newBuilder().softValues().build();
 
@@ -94,7 +99,7 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
                         + MAX_ISSUER_BYTES + " bytes; use a CA with a shorter name");
             }
             Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
-            // The JDK sorts all entries in each call of this method.
+            // Get the entries only once, because the JDK sorts them all on each call of getRevokedCertificates().
             Set<? extends X509CRLEntry> entries = Objects.requireNonNullElse(crl.getRevokedCertificates(), Set.of());
             check(crl, entries, name(source, issuer), now);
             crls.add(ParsedCrl.of(crl, entries, signer, bundle));
@@ -135,7 +140,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
                 .map(TrustedCa::certificate)
                 .filter(ca -> isSignedBy(ca, crl))
                 .findFirst();
-        // This CRL is not left over from a removed CA, so tolerating it would undo the revocations of a trusted CA.
+        // The CRL names the key of a trusted CA, so it is not left over from a removed CA. Accepting it without a valid
+        // signature could undo the revocations of that trusted CA.
         if (signer.isEmpty()
                 && keyId.isPresent()
                 && candidates.stream().anyMatch(ca -> ca.keyId().equals(keyId))) {
@@ -167,9 +173,12 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
     }
 
     /**
-     * Describes how these CRLs would undo the revocations of an active CRL, whether or not that one is verified. Only a
-     * newer, verified CRL of the same scope may drop an entry, as a CA does when a certificate expires or its hold ends
-     * (I3). Anyone can create an unverified CRL with a higher number.
+     * Checks whether replacing an active CRL with these CRLs would undo any revocations (I3). Returns a description of
+     * the problem, or empty if the replacement is safe.
+     *
+     * <p>A CA drops an entry when the certificate expires or its hold ends. A newer CRL of the same scope may therefore
+     * omit entries, but only if its signature is verified, because anyone can create an unverified CRL with a higher
+     * number. The entries of the active CRL are protected even if that CRL is itself unverified.
      *
      * @param bundle the trust bundle that these CRLs were loaded with
      */
@@ -211,7 +220,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         if (!concernsAnchor && !active.maySignerChainTo(bundle)) {
             return false;
         }
-        // A namesake's entries apply neither to a trust anchor nor to the certificates that it has issued.
+        // A namesake is an unverified CRL whose issuer has the same name as a CA in the bundle. Its entries apply
+        // neither to a trust anchor nor to the certificates that a trust anchor has issued.
         boolean acceptsNamesakes = active.isNamesake() || !concernsAnchor;
         List<ParsedCrl> enforced = crls.stream()
                 .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))

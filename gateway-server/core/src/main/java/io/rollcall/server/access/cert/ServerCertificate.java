@@ -73,7 +73,10 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
         return new ServerCertificate(chain, key);
     }
 
-    /** Reports the problem that makes {@link #load} fail, and also an unusable key next to an unusable certificate. */
+    /**
+     * Reports the problem that would make {@link #load} fail, if there is one. Loading stops at the first problem, so
+     * after a failure this method also checks the key file separately.
+     */
     public static void check(Path certificate, Path privateKey, Setting<?> keySetting, Instant now, Problems problems) {
         if (!problems.check(() -> load(certificate, privateKey, keySetting, now))) {
             problems.check(() -> PemFile.privateKey(keySetting.name(), privateKey));

@@ -22,7 +22,10 @@ public final class SignatureProviders {
 
     private SignatureProviders() {}
 
-    /** Returns Conscrypt, or empty if it is unavailable. The first call makes it the JVM's default for signatures. */
+    /**
+     * Returns Conscrypt, or empty if it is unavailable. The first use of this class also makes Conscrypt the JVM's
+     * default provider for the common signature algorithms.
+     */
     public static Optional<Provider> conscrypt() {
         return Optional.ofNullable(CONSCRYPT);
     }
@@ -51,9 +54,11 @@ public final class SignatureProviders {
     }
 
     /**
-     * A provider that exposes only six of Conscrypt's signature algorithms. It comes first in the JVM, so that
-     * it also signs tokens, certificates and HTTPS handshakes. Conscrypt itself is not registered, because its TLS
-     * engine keeps the native memory of an abandoned handshake until a garbage collection.
+     * A provider that exposes only six of Conscrypt's signature algorithms. It is registered as the JVM's first
+     * provider, so it is also used to sign tokens, certificates and HTTPS handshakes.
+     *
+     * <p>Conscrypt as a whole is not registered, because that would also enable its TLS engine, which keeps the native
+     * memory of an abandoned handshake until the next garbage collection.
      */
     private static final class CertificateSignatureProvider extends Provider {
         static final String NAME = "RollcallSignatures";

@@ -27,7 +27,7 @@ public final class TrustBundle {
     private final String source;
     private final Set<X509Certificate> authorities;
     private final List<CertificateInfo> summaries;
-    /** Each list starts with the CA that expires last, which is the most likely issuer. */
+    /** The CAs by subject name. Each list starts with the CA that expires last, which is the most likely issuer. */
     private final Map<X500Principal, List<TrustedCa>> bySubject;
 
     private TrustBundle(String source, List<TrustedCa> authorities) {
@@ -109,9 +109,11 @@ public final class TrustBundle {
     }
 
     /**
-     * Refuses to replace the active bundle with new CAs that have all expired, which would disconnect every client. If
-     * an expired CA is already active, the bundle is accepted. Refusing that bundle would block the removal of the
-     * other CAs, and every other revocation in the same reload.
+     * Refuses to replace the active bundle with one in which all CAs are new and have expired, because that would
+     * disconnect every client.
+     *
+     * <p>The new bundle is accepted if it keeps an expired CA from the active one. Such a change may remove the other
+     * CAs on purpose, and refusing it would also block every other revocation in the same reload.
      */
     void requireCanReplace(TrustBundle active, Instant now) {
         if (authorities.stream().allMatch(ca -> isExpired(ca, now) && !active.authorities.contains(ca))) {

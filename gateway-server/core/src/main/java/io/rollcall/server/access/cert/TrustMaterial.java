@@ -15,8 +15,9 @@ import java.util.Optional;
 /**
  * The CAs and CRLs of a namespace, or of the peer gateways. Immutable.
  *
- * <p>Loading depends only on the files and the time, never on the material that is active. A reload additionally calls
- * {@link #checkReplacement}, which can only refuse. A restart therefore accepts whatever a reload has accepted (I3).
+ * <p>Files that a reload has accepted must also be accepted after a restart (I3). Loading therefore depends only on the
+ * files and the time, never on the material that is currently active. Only {@link #checkReplacement} compares the new
+ * material with the active one, and it can refuse a reload but cannot change its result.
  *
  * <p>The factory methods throw {@link IllegalArgumentException} if a file is invalid, and {@code StartRefusedException}
  * if the bundle contains a development CA outside development mode. The message names the file and suggests a fix.

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * A certification path that has been validated. Signatures and constraints never change, so after a trust update the
- * path can be checked again without verifying them. Otherwise, each update by one tenant would repeat the validation of
- * all its connections on shared threads (I4).
+ * path can be checked again without verifying them. Without this shortcut, each update by a tenant would make the
+ * shared threads verify the signatures of all its connections again (I4).
  *
  * @param positions the indexes of the path's certificates in the chain that the client sent. Keeping the parsed
  *     certificates instead would cost about 5 kB per connection.

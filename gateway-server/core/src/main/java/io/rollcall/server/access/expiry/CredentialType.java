@@ -26,9 +26,13 @@ public enum CredentialType {
     }
 
     /**
-     * A credential counts only if the node has used it after its renewal was due, because a node that has renewed
-     * presents the new credentials only with its next heartbeat. An open stream counts as a use of the certificate,
-     * whose renewal needs a new connection, but not of the token, because a stream keeps its first token.
+     * Returns whether the node was still using this credential after it should have been renewed. The time of the last
+     * use is compared instead of the current time, because a node that has renewed presents its new credentials only
+     * with its next heartbeat.
+     *
+     * <p>An open stream counts as a use of the certificate, because a node must reconnect to present a new certificate.
+     * It does not count as a use of the token, because a stream keeps its first token even after the node has renewed
+     * it.
      */
     boolean isRenewalOverdue(CredentialUse use) {
         return lifetime(use).isRenewalOverdue(this == TOKEN ? use.presentedAt() : use.activeAt());

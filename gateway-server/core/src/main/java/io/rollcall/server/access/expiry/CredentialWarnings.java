@@ -16,15 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the log lines and raises the alarm about the credentials of one namespace's nodes. Each namespace has its own
- * limits on how often that happens, and each message covers all affected nodes. Only {@link #add} is thread-safe.
+ * Writes the log lines and raises the alarm about the credentials of one namespace's nodes. To avoid flooding the log,
+ * each message covers all affected nodes, and messages are rate limited per namespace. Only {@link #add} is
+ * thread-safe.
  */
 final class CredentialWarnings {
     private static final Logger log = LoggerFactory.getLogger(CredentialWarnings.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long SCAN_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** Each change to an alarm's text is logged, and the text changes with every affected node. */
+    /**
+     * The minimum time between two updates of the alarm. Its text lists the affected nodes, so it changes often, and
+     * each change is logged.
+     */
     private static final long ALARM_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Subject subject;

@@ -27,7 +27,10 @@ public record ExpiringFile(
         Lifetime lifetime,
         List<CertificateInfo> authorities) {
 
-    /** Bounds the number of metric series. A trust bundle has the same limit, but a tenant's jwks-ca has none. */
+    /**
+     * The maximum number of CAs that are reported per file, which bounds the number of metric series. A trust bundle
+     * cannot contain more, but a tenant's {@code jwks-ca} file can.
+     */
     private static final int MAX_CAS = 100;
 
     public enum Kind {

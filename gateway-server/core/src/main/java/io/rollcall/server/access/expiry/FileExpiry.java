@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 public final class FileExpiry implements Reloadable {
     private static final Logger log = LoggerFactory.getLogger(FileExpiry.class);
 
-    /** The CAs of managed namespaces last ten years, so they need frequent checks only while a warning may end. */
+    /**
+     * How often the CAs of managed namespaces are checked. They last ten years, so once an hour is enough. While any
+     * namespace has an expiry warning, they are included in every check, so that the warning ends promptly.
+     */
     private static final Duration MANAGED_INTERVAL = Duration.ofHours(1);
 
     private final GatewayConfig config;
@@ -79,7 +82,10 @@ public final class FileExpiry implements Reloadable {
                 .toList();
     }
 
-    /** Changes to the other paths that this class reads require a restart. */
+    /**
+     * Follows a change of {@code console-certificate}. The other paths that this class reads can change only with a
+     * restart.
+     */
     @Override
     public void configure(GatewayConfig changed) {
         consoleCertificate = changed.get(Setting.CONSOLE_CERTIFICATE);
@@ -118,9 +124,13 @@ public final class FileExpiry implements Reloadable {
         return read(setting, config.get(setting));
     }
 
-    /** Returns the previous content if the file is unusable, which the feature that needs the file reports. */
+    /**
+     * Returns the certificates in a file. If the file is unusable, returns those that it last contained, and leaves the
+     * error to be reported by the feature that uses the file.
+     */
     private List<CertificateInfo> read(Setting<?> setting, Optional<Path> path) {
-        // Parsing the files every second would be the largest part of an idle gateway's work.
+        // Parse a file only if it has changed. Parsing all files every second would be the largest part of an idle
+        // gateway's work.
         Optional<String> version = path.map(file -> file + FileWatch.attributes(file));
         if (version.equals(readVersions.get(setting))) {
             return lastRead.getOrDefault(setting, List.of());
@@ -173,7 +183,10 @@ public final class FileExpiry implements Reloadable {
         warned = due.keySet();
     }
 
-    /** The warning stays for the CAs that verify servers, because no alarm replaces it. */
+    /**
+     * Returns whether a separate alarm is raised once the file has expired. The CAs that verify servers have no such
+     * alarm, so the {@code EXPIRES_SOON} alarm stays active for them after their expiry.
+     */
     private static boolean hasAlarmWhenExpired(ExpiringFile file) {
         return !Set.of("jwks-ca", Setting.TLS_CA.name(), Setting.ETCD_CA.name(), Setting.OIDC_CA.name())
                 .contains(file.setting());

@@ -15,8 +15,11 @@ import java.util.Optional;
  */
 public record LikelyCause(Enum<?> reason) {
     /**
-     * Returns a cause only if the credentials were refused since the node last used them, or expired at about that time.
-     * A node that stopped earlier has crashed, and one that continued has recovered.
+     * Determines whether a node's credentials explain why its heartbeats have stopped. They do if they were refused, or
+     * expired, at about the time of their last use.
+     *
+     * <p>Returns empty otherwise. For example, a node that stopped long before its token expired has probably crashed,
+     * and a node that kept sending heartbeats after a refusal had recovered from it.
      *
      * @param refusal the last refusal of the node's credentials
      * @param tolerance the longest normal time between two uses
@@ -25,7 +28,7 @@ public record LikelyCause(Enum<?> reason) {
         if (refusal.isPresent() && !refusal.get().at().plus(tolerance).isBefore(use.activeAt())) {
             return Optional.of(new LikelyCause(refusal.get().cause()));
         }
-        // There may be no refusal, because Rollcall's clients do not send credentials that have expired.
+        // Credentials can expire without a refusal, because Rollcall's clients do not send expired credentials.
         return Arrays.stream(CredentialType.values())
                 .filter(type -> type.lifetime(use).hasEnded(now))
                 .filter(type -> !type.lifetime(use).end().isAfter(use.activeAt().plus(tolerance)))

@@ -25,11 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Follows the credentials of the nodes of one namespace. Both maps have entries only for listed nodes, so the quotas
- * bound their size. Thread-safe.
+ * Tracks which credentials the nodes of one namespace use. Entries are kept only for nodes that the registry lists, so
+ * the namespace's quotas bound the memory. Thread-safe.
  */
 final class NamespaceCredentials {
-    /** Allows for the interval at which streams are checked, and for a late heartbeat. */
+    /**
+     * The time that is added to a node's heartbeat interval to get the longest normal gap between two uses of its
+     * credentials. It allows for a late heartbeat, and for open streams being checked only periodically.
+     */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
     private final NamespaceName name;
@@ -59,7 +62,10 @@ final class NamespaceCredentials {
         closed.entrySet().removeIf(use -> isIdle(use.getKey(), use.getValue(), now));
     }
 
-    /** A node that has not used a connection for a whole timeout has failed, or has moved to another gateway. */
+    /**
+     * Returns whether the node has not used the connection for longer than its node timeout. The node has then failed
+     * or moved to another gateway, so these credentials are no longer relevant.
+     */
     private boolean isIdle(NodeId id, CredentialUse use, Instant now) {
         Duration maxIdleTime = state.node(id)
                 .map(node -> node.timing().nodeTimeout().plus(tolerance(node)))
@@ -102,7 +108,8 @@ final class NamespaceCredentials {
                 if (previous == node.status()) {
                     continue; // A change such as a new timeout is not another lockout.
                 }
-                // The cause is determined when the heartbeats stop. Whatever expires after that is not the cause.
+                // Determine the cause only when the node stops being active. A credential that expires later did not
+                // make its heartbeats stop.
                 if (previous == NodeStatus.ACTIVE) {
                     Optional<LastRefusal> refusal = refusals.of(name, node.id())
                             .filter(LastRefusal::isLockout)

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the gateway's requests to servers that others control, such as a tenant's token issuer. Whatever the server
  * sends, a request ends at its timeout, after 256 KiB of the response, or when the calling thread is interrupted (I4).
- * Only the lookup of the host name precedes that, and is bounded by the system's resolver.
+ * These limits do not cover the lookup of the host name, which only the system's resolver bounds.
  *
- * <p>Requests are rare, so no connection or thread outlives one. They use the {@link OutboundProxy}, and follow no
- * redirects. Thread-safe.
+ * <p>Requests are rare, so each one has its own connection and threads, which end with the request. Requests go through
+ * the proxy that {@link OutboundProxy} selects, and do not follow redirects. Thread-safe.
  *
  * @param trustSetting the name of the setting that specifies the server's CA, for error messages
  */
@@ -55,9 +55,9 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
     }
 
     /**
-     * Returns the body of a document.
+     * Sends a GET request, and returns the body of the response.
      *
-     * @throws IOException also if the status is not 2xx
+     * @throws IOException if the request fails or the status is not 2xx
      */
     public String get(URL address, Map<String, String> headers) throws IOException {
         Response response = send(address, headers, null);
@@ -111,7 +111,8 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
 
     private static void useProxy(HttpClient client, HostPort proxy, Optional<String> authorization) {
         client.getProxyConfiguration().addProxy(new HttpProxy(proxy.host(), proxy.port()));
-        // Only the request that opens the tunnel may carry the password, because the server reads all others.
+        // Add the proxy's password only to the CONNECT request that opens the tunnel. All other requests pass through
+        // the tunnel, and would reveal the password to the server.
         authorization.ifPresent(value -> client.getRequestListeners().addBeginListener(request -> {
             if (HttpMethod.CONNECT.is(request.getMethod())) {
                 request.headers(fields -> fields.put(HttpHeader.PROXY_AUTHORIZATION, value));
@@ -129,7 +130,8 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
         client.setFollowRedirects(false);
         client.start();
         client.getContentDecoderFactories().clear();
-        // These handlers fail on status 401 or 407 without a challenge. OIDC providers send the former.
+        // Jetty's authentication handlers fail the request if a 401 or 407 response has no challenge header. OIDC
+        // providers send such 401 responses, so remove the handlers.
         client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
         client.getProtocolHandlers().remove(ProxyAuthenticationProtocolHandler.NAME);
     }

@@ -70,7 +70,8 @@ final class BufferingHandler extends Handler.Wrapper {
         try {
             open = requests.open(exchange.caller());
         } catch (LimitExceededException e) {
-            // The client may never read the refusal either, so the refusal counts as an unauthenticated request.
+            // The client may never read this refusal, so the request must still count against some limit. The caller's
+            // own limit is exhausted, so track the request as an unauthenticated one.
             track(exchange, Requester.ANONYMOUS).ifPresent(pending -> refuse(exchange, pending, e));
             return true;
         }
@@ -79,7 +80,10 @@ final class BufferingHandler extends Handler.Wrapper {
         return true;
     }
 
-    /** Any client can break its connection, and Jetty logs a stack trace for such a failure unless it is an EOF. */
+    /**
+     * Wraps the callback so that Jetty does not log a stack trace for a broken connection, which any client can cause.
+     * Jetty logs no stack trace for an {@code EofException}, so I/O errors and timeouts are converted to that type.
+     */
     private static Callback quiet(Callback callback) {
         return Callback.from(callback.getInvocationType(), callback::succeeded, failure -> {
             boolean isBroken = failure instanceof IOException || failure instanceof TimeoutException;

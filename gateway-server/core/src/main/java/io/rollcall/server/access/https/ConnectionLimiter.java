@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * many others stall. Connections with many pending requests are evicted first, and no other connection is evicted while
  * its request is being processed.
  *
- * <p>The trusted connections are divided among users and namespaces. A connection loses that status while it has many
- * pending requests without credentials, because {@link RequestLimiter} does not count those requests. Thread-safe.
+ * <p>The number of trusted connections is limited per user and per tenant. {@link RequestLimiter} does not count
+ * requests without credentials, so a connection stops being trusted while it has many of them pending. Thread-safe.
  */
 final class ConnectionLimiter implements Connection.Listener {
     private static final Logger log = LoggerFactory.getLogger(ConnectionLimiter.class);
@@ -67,8 +67,8 @@ final class ConnectionLimiter implements Connection.Listener {
     void attachTo(ServerConnector connector) {
         connector.addBean(this);
         int maxTracked = limits.maxTotal() + limits.maxTrusted();
-        // The margin covers the connections that exceed both limits: those of administrators and metrics scrapers, and
-        // those that are being served.
+        // The extra fifth is for connections that count against neither limit: those of administrators and metrics
+        // scrapers, and those whose request is being processed.
         connector.addBean(new NetworkConnectionLimit(maxTracked + maxTracked / 5, connector));
     }
 

@@ -16,10 +16,15 @@ import org.eclipse.jetty.util.ssl.X509;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents {@code console-certificate} only to a client that requests one of its names (RFC 6066 §3). A client that
- * requests another name, or none as a load balancer's health check does, receives the certificate of the other ports.
- * So does a client that lists the gateway's CA as trusted (RFC 8446 §4.2.4). The CLI sends that list, so
- * {@code admin.json} does not depend on the console's CA.
+ * Chooses between the two certificates of the console port: {@code console-certificate}, which is meant for browsers,
+ * and the gateway's own certificate, which the other ports present.
+ *
+ * <p>A client receives {@code console-certificate} if it requests one of that certificate's host names (RFC 6066 §3). A
+ * client that requests another name or none, such as a load balancer's health check, receives the gateway's own
+ * certificate.
+ *
+ * <p>A client that lists the gateway's CA as trusted (RFC 8446 §4.2.4) always receives the gateway's own certificate.
+ * The CLI sends that list, so {@code admin.json} keeps working whichever CA issues {@code console-certificate}.
  */
 final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
     private static final String BROWSERS = "browsers";
@@ -37,7 +42,8 @@ final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
         if (forBrowsers != null && !trustsGateway(issuers) && isRequested(forBrowsers, engine)) {
             return keyType.equals(forBrowsers.key().getAlgorithm()) ? BROWSERS : null;
         }
-        // A client that lists only other CAs also gets a certificate, so that it can report why the handshake fails.
+        // Ignore the client's list of CAs. A client that does not trust the gateway's CA then still receives a
+        // certificate, and can report why the handshake fails.
         return super.chooseEngineServerAlias(keyType, null, engine);
     }
 

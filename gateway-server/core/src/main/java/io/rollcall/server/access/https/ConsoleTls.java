@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * The certificates of the console port. An unusable {@code console-certificate} only raises an alarm, even at startup,
- * because nodes do not depend on it. Used by one thread at a time.
+ * The certificates of the console port. Nodes do not depend on {@code console-certificate}, so if that file is
+ * unusable, the gateway only raises an alarm, even at startup. Used by one thread at a time.
  */
 public final class ConsoleTls implements Reloadable {
     private static final WatchedFiles.AlarmText UNUSABLE = new WatchedFiles.AlarmText(
@@ -71,7 +71,10 @@ public final class ConsoleTls implements Reloadable {
         });
     }
 
-    /** Returns whether a client such as curl receives {@code console-certificate} from this host. Thread-safe. */
+    /**
+     * Returns whether a client such as curl receives {@code console-certificate} when it connects to the given host
+     * name. Thread-safe.
+     */
     public boolean presentsConsoleCertificate(String host) {
         Optional<ServerCertificate> certificate = forBrowsers;
         if (certificate.isEmpty()) {

@@ -64,8 +64,9 @@ record Exchange(Requester caller, Request request, Response response, Callback c
     }
 
     /**
-     * Returns whether the client has closed an HTTP/1.1 connection. Jetty does not read from such a connection until
-     * the response is sent. A read into an empty buffer detects the end, and consumes nothing of a further request.
+     * Returns whether the client has closed an HTTP/1.1 connection. Jetty would not notice, because it does not read
+     * from the connection until the response has been sent. This method reads into an empty buffer, which detects the
+     * end of the stream without consuming any bytes of a following request.
      */
     boolean hasClientClosed() {
         ConnectionMetaData connection = request.getConnectionMetaData();

@@ -22,9 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the clients' networks take turns at TLS handshakes, which cost more than most requests (I4). Jetty answers the
- * ClientHello while it negotiates the protocol (ALPN), so that step waits in a {@link HandshakeBacklog}. A connection
- * has at most one waiting step. Mutable state is guarded by {@link #backlog}.
+ * Makes the clients' networks take turns at TLS handshakes, so that a flood from one network cannot keep out the others
+ * (I4). A handshake costs more than most requests.
+ *
+ * <p>Jetty answers the ClientHello in the connection object that negotiates the protocol (ALPN). This factory creates
+ * those objects, and makes each step of their work wait in a {@link HandshakeBacklog}. A connection has at most one
+ * waiting step. Mutable state is guarded by {@link #backlog}.
  */
 final class FairHandshakes extends ALPNServerConnectionFactory {
     private static final Logger log = LoggerFactory.getLogger(FairHandshakes.class);

@@ -20,7 +20,10 @@ import org.eclipse.jetty.server.internal.HttpConnection;
  * numbers are limited as well as their size.
  */
 final class HeaderLimits {
-    /** A browser also sends the cookies that other applications have set for a shared domain. */
+    /**
+     * The maximum size of a request's headers. It is generous, because a browser also sends the cookies that other
+     * applications have set for a shared domain.
+     */
     private static final int MAX_BYTES = 32 << 10;
 
     private static final String OWN_COOKIE_PREFIX = "__Host-rollcall";
@@ -34,7 +37,10 @@ final class HeaderLimits {
         http.addCustomizer((request, responseHeaders) -> withOwnCookies(request));
     }
 
-    /** Hides the cookies of other applications. One with an unclosed quote would make Jetty ignore all that follow. */
+    /**
+     * Removes the cookies of other applications from the request. If one of them had an unclosed quote, Jetty would
+     * ignore all cookies after it, including the console's own.
+     */
     private static Request withOwnCookies(Request request) {
         String cookies = request.getHeaders().getValuesList(HttpHeader.COOKIE).stream()
                 .flatMap(field -> Arrays.stream(field.split(";")))
@@ -53,7 +59,10 @@ final class HeaderLimits {
         };
     }
 
-    /** Returns HTTP/1.1 with a limit on fields. HTTP/2 already counts their overhead as size (RFC 9113 §6.5.2). */
+    /**
+     * Returns a factory of HTTP/1.1 connections that limit the number of header fields. HTTP/2 needs no such limit,
+     * because it counts a fixed overhead for each field toward the size of the headers (RFC 9113 §6.5.2).
+     */
     static HttpConnectionFactory http1(HttpConfiguration http) {
         return new HttpConnectionFactory(http) {
             @Override
@@ -63,7 +72,10 @@ final class HeaderLimits {
         };
     }
 
-    /** Counts fields while they are parsed, because a handler never sees a request whose headers do not end. */
+    /**
+     * Counts header fields while they are parsed. A check in a handler would come too late, because a client can keep
+     * sending fields without ever completing the request.
+     */
     private static final class FieldCountingConnection extends HttpConnection {
         FieldCountingConnection(HttpConfiguration http, Connector connector, EndPoint endPoint) {
             super(http, connector, endPoint);

@@ -40,7 +40,7 @@ public record HttpsServer(
         String host, int port, List<Network> balancers, SslContextFactory.Server tls, HttpVersion maxVersion) {
     private static final Logger log = LoggerFactory.getLogger(HttpsServer.class);
 
-    /** The threads beyond those for handlers serve Jetty's own I/O and the health probes. */
+    /** The threads for request handlers, plus a reserve for Jetty's own I/O and the health probes. */
     private static final int MAX_THREADS = RequestLimiter.MAX_THREADS + 32;
 
     private static final int MIN_THREADS = 4;
@@ -98,7 +98,10 @@ public record HttpsServer(
                 thrown);
     }
 
-    /** The JDK's exceptions for an unusable address have no message. */
+    /**
+     * Describes why a port could not be bound. The JDK's exceptions for an unusable address have no message, so this
+     * method supplies one.
+     */
     static String describeBindFailure(Exception thrown) {
         Throwable cause = Throwables.getRootCause(thrown);
         if (cause instanceof UnsupportedAddressTypeException) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class MisdirectedGrpcHandler extends Handler.Wrapper {
     private static final Pattern GRPC = Pattern.compile("application/grpc(?:[+;].*)?", Pattern.CASE_INSENSITIVE);
     private static final String UNIMPLEMENTED = "12";
-    /** Keeps all printable ASCII characters except the percent sign. */
+    /** Escapes everything except printable ASCII characters. The percent sign is also escaped. */
     private static final PercentEscaper ESCAPER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
 
     private final Supplier<String> nodeAddress;

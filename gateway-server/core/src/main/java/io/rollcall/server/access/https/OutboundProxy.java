@@ -17,9 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects the proxy for requests to OIDC providers and key URLs: that of {@code https_proxy} and {@code no_proxy}, or
- * else that of the JVM's settings. The variables are not installed for the whole JVM, because gRPC would then also use
- * the proxy within a gateway cluster. Immutable.
+ * Selects the proxy for requests to OIDC providers and JWKS URLs. The environment variables {@code https_proxy} and
+ * {@code no_proxy} determine the proxy. If {@code https_proxy} is not set, the JVM's proxy settings apply.
+ *
+ * <p>The variables are deliberately not copied into the JVM's settings, because gRPC would then also use the proxy for
+ * connections within a gateway cluster. Immutable.
  */
 final class OutboundProxy {
     private static final Logger log = LoggerFactory.getLogger(OutboundProxy.class);
@@ -41,7 +43,7 @@ final class OutboundProxy {
         try {
             return ProxyRule.read(environment, List.of("https_proxy", "HTTPS_PROXY"), List.of("no_proxy", "NO_PROXY"));
         } catch (IllegalArgumentException e) {
-            // The variable may be meant for programs that support other kinds of proxies.
+            // Only warn, because the variable may be meant for other programs, which support more kinds of proxies.
             log.warn("Ignoring https_proxy ({})", e.getMessage());
             return Optional.empty();
         }
@@ -69,7 +71,10 @@ final class OutboundProxy {
                         .proxy();
     }
 
-    /** A proxy would resolve these hosts to its own machine or its own Kubernetes cluster. */
+    /**
+     * Returns whether the host is this machine or the API server of this Kubernetes cluster. These hosts must be
+     * reached directly, because a proxy would connect to its own machine or its own Kubernetes cluster instead.
+     */
     private boolean isLocal(String host) {
         return Host.isLoopback(host)
                 || apiServer

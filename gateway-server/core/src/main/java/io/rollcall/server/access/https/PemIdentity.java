@@ -19,8 +19,8 @@ import org.eclipse.jetty.util.ssl.X509;
 public final class PemIdentity {
 
     /**
-     * JKS is used instead of PKCS12, which would spend 10,000 rounds of key derivation on protecting a key that never
-     * leaves the process.
+     * The type of the in-memory key store. JKS is used instead of PKCS12, which would spend 10,000 rounds of key
+     * derivation on protecting a key that never leaves the process.
      */
     private static final String KEY_STORE_TYPE = "JKS";
 

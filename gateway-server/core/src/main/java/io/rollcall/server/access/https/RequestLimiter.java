@@ -19,7 +19,10 @@ final class RequestLimiter {
     private static final int THREADS_PER_TENANT = 6;
     private static final int TENANT_THREADS = 32;
 
-    /** Exceeds the number of threads that can wait for password checks and for the OIDC provider. */
+    /**
+     * The threads for requests without credentials. Sign-ins block some of them while they wait for a password check or
+     * for the OIDC provider, so this number is larger than the number of sign-ins that may wait.
+     */
     private static final int ANONYMOUS_THREADS = 68;
 
     private static final int THREADS_PER_NETWORK = ANONYMOUS_THREADS / 2;
@@ -81,10 +84,10 @@ final class RequestLimiter {
     }
 
     /**
-     * Checks that the caller may have another response buffered. The check precedes the handler, because a response
-     * must not be discarded once the request has taken effect.
+     * Checks that the caller has room for another buffered response. Call this method before the request's handler
+     * runs, because a response must not be discarded once the request has taken effect.
      *
-     * @throws LimitExceededException if the caller has left too much unread
+     * @throws LimitExceededException if the caller's unread responses use too much memory
      */
     void requireBufferSpace(Requester caller) {
         buffers.requireCapacity(caller);

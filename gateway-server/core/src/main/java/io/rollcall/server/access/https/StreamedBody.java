@@ -25,7 +25,10 @@ public record StreamedBody(Iterator<String> pieces, long retainedBytes, boolean 
 
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** The approximate memory of a chunk and of a compressor. Streaming a body that is smaller would save nothing. */
+    /**
+     * The approximate memory that streaming needs for one chunk and a compressor. A body that is smaller than this is
+     * buffered whole, because streaming it would save no memory.
+     */
     private static final int OVERHEAD_BYTES = 384 << 10;
 
     /**

@@ -14,7 +14,10 @@ import java.util.Set;
  * Guarded by the lock of {@link ConnectionLimiter}.
  */
 final class UntrustedConnections {
-    /** A network whose share of the total limit is at most 1/50 is not singled out, even if it is the busiest. */
+    /**
+     * When the total limit is exceeded, a connection of the busiest network is evicted, but only if that network uses
+     * more than 1/50 of the limit. If it uses less, the longest idle connection of any network is evicted.
+     */
     private static final int SMALL_SHARE_DIVISOR = 50;
 
     private final ClientLimits limits;
@@ -61,7 +64,8 @@ final class UntrustedConnections {
         if (totalWeight <= limits.maxTotal()) {
             return Optional.empty();
         }
-        // If a flood is spread over many networks, an ordinary client becomes the busiest just by sending a request.
+        // If a flood is spread thinly over many networks, an ordinary client's network becomes the busiest just by
+        // sending a request. So evict from the busiest network only if it has a significant share.
         Group busiest = Collections.max(byNetwork.values(), Comparator.comparingInt(other -> other.weight));
         return busiest.weight > limits.maxTotal() / SMALL_SHARE_DIVISOR
                 ? busiest.evictionCandidate()
@@ -83,8 +87,9 @@ final class UntrustedConnections {
         }
 
         /**
-         * Does not spare a connection with many requests while it is being served. A few such connections could
-         * otherwise fill the network's limit, and each new connection, such as a health probe's, would evict itself.
+         * Returns the connection to evict from this network. A connection with many pending requests is chosen first,
+         * even if it is being served. If it were spared, a few such connections could fill the network's limit, and
+         * every new connection, such as that of a health probe, would be evicted at once.
          */
         Optional<ClientConnection> evictionCandidate() {
             return withManyRequests.stream().findFirst().or(() -> longestIdle(others));

@@ -26,10 +26,13 @@ public final class GatewayBudget implements RegistryListener {
     /** Direct memory is scarcer than heap, so each byte of it counts as this many bytes of the budget. */
     public static final int DIRECT_FACTOR = 4;
 
-    /** The heap for the program itself, the console's caches, the token caches, the audit queue and watch histories. */
+    /**
+     * The heap that is not divided among the namespaces. It holds the program itself, the console's caches, the token
+     * caches, the audit queue and the watch histories.
+     */
     private static final long BASE_HEAP_BYTES = (112 << 20) + RetainedHistory.SHARED_BYTES;
 
-    /** The buffers of the network event loops. */
+    /** The direct memory that is set aside for the buffers of the network event loops. */
     private static final long BASE_DIRECT_BYTES = 48 << 20;
 
     private final Tenants tenants;
@@ -40,7 +43,7 @@ public final class GatewayBudget implements RegistryListener {
     /** The budgets that were unused at the last {@link #dropUnused}, and that nobody has requested since. */
     private final Map<NamespaceName, NamespaceBudget> unused = new ConcurrentHashMap<>();
 
-    /** Creates a budget whose tenants no other resource uses. */
+    /** Creates a budget with its own {@link Tenants} map, in which no namespace belongs to a team yet. */
     public GatewayBudget(long heapBytes, int maxConnections) {
         this(heapBytes, maxConnections, new Tenants());
     }
@@ -55,7 +58,10 @@ public final class GatewayBudget implements RegistryListener {
         return Math.max(heapBytes / 4, heapBytes - BASE_HEAP_BYTES);
     }
 
-    /** Returns the direct memory that the budget of this heap can hand out, in bytes. */
+    /**
+     * Returns the direct memory, in bytes, that a gateway with this heap size needs if its whole budget is spent on
+     * buffers.
+     */
     public static long directMemoryFor(long heapBytes) {
         return BASE_DIRECT_BYTES + memoryFor(heapBytes) / DIRECT_FACTOR;
     }
@@ -121,15 +127,16 @@ public final class GatewayBudget implements RegistryListener {
     }
 
     /**
-     * Returns whether the team may have another namespace. While the budget is exhausted, new shares come out of the
-     * reserve, which a team could otherwise use up by creating namespaces.
+     * Returns whether the budget has room for another namespace of the team. When the budget is nearly exhausted, a new
+     * namespace's guaranteed share comes out of the reserve for small tenants (see {@link SharedCapacity}). Without
+     * this check, a team could use up that reserve by creating namespaces.
      */
     public boolean hasRoomForNamespace(Tenant team) {
         return memory.hasRoomForShare(team, NamespaceBudget.SHARE_BYTES)
                 && connections.hasRoomForShare(team, NamespaceBudget.SHARE_CONNECTIONS);
     }
 
-    /** Returns the memory, in bytes. */
+    /** Returns the memory budget, whose amounts are in bytes. */
     public SharedCapacity memory() {
         return memory;
     }

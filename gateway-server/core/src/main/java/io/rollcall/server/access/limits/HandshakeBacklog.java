@@ -15,26 +15,38 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets whose TLS handshakes have not begun. Their networks take turns (I4), normally in the order of arrival.
+ * The sockets whose TLS handshakes have not begun. The clients' networks take turns (I4), normally in the order of
+ * their arrival. Not thread-safe.
  *
- * <p>Under overload, that order would serve each client just as it gives up, and no handshake would complete. Once the
- * oldest has waited for {@link #OVERLOAD_DELAY}, the newest therefore comes first, both among the networks and among
- * the sockets of one network ("adaptive LIFO"). A flood must not always be the newest, so a network has this
- * advantage only once in {@link #RETRY_INTERVAL}. Not thread-safe.
+ * <p>Under overload, that order would reach each client just as it gives up, and no handshake would complete. So once
+ * the oldest entry has waited for {@link #OVERLOAD_DELAY}, the newest one is served first ("adaptive LIFO"). This
+ * applies both among the networks and among the sockets of one network.
+ *
+ * <p>A network that floods the port would always be the newest. A network is therefore served ahead of its turn only
+ * once per {@link #RETRY_INTERVAL}.
  *
  * @param <N> the type that identifies a network
  * @param <S> the type of the sockets
  */
 public final class HandshakeBacklog<N, S> {
-    /** Shorter than the default heartbeat interval of a managed namespace, after which a node tries another gateway. */
+    /**
+     * The waiting time at which the backlog counts as overloaded. In a managed namespace, a node by default tries
+     * another gateway after one heartbeat interval of 5 s, so this time is shorter.
+     */
     public static final Duration OVERLOAD_DELAY = Duration.ofSeconds(4);
 
-    /** Slightly less than the 10 s after which a plain grpc-java client gives up and connects again. */
+    /**
+     * The approximate time after which a waiting client connects again. It is slightly less than the 10 s after which a
+     * plain grpc-java client gives up.
+     */
     public static final Duration RETRY_INTERVAL = Duration.ofSeconds(8);
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-    /** Detecting a disconnect takes a system call, so a socket is checked at its first sweep and then only this often. */
+    /**
+     * How often a waiting socket is checked for a client that has disconnected. Each check takes a system call, so a
+     * socket is checked at its first sweep and then only at this interval.
+     */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(12);
 
     private final Duration maxDelay;
@@ -43,10 +55,13 @@ public final class HandshakeBacklog<N, S> {
     /** The sockets of each network, oldest first. No queue is empty. */
     private final Map<N, Deque<Waiting<S>>> sockets = new HashMap<>();
 
-    /** Has one entry for each key of {@link #sockets}, oldest first. */
+    /**
+     * The networks that have waiting sockets, in the order of their turns. There is one entry for each key of
+     * {@link #sockets}.
+     */
     private final Deque<Turn<N, S>> turns = new ArrayDeque<>();
 
-    /** The times at which networks were served as the newest, during the current overload. */
+    /** The time at which each network was last served ahead of its turn, during the current overload. */
     private final Map<N, Long> favoredAt = new HashMap<>();
 
     private long sweptAt;
@@ -146,7 +161,13 @@ public final class HandshakeBacklog<N, S> {
         return expired;
     }
 
-    /** A NAT may always have a waiting socket. It gets a new place, like a single client that connects again. */
+    /**
+     * Makes a network the newest again if it has waited for {@link #RETRY_INTERVAL} and still receives new sockets.
+     *
+     * <p>Under overload, the newest network is served first. A single client becomes the newest whenever it gives up
+     * and connects again. A network with many clients behind a NAT may always have a waiting socket, so without this
+     * step it would stay among the oldest.
+     */
     private void moveUpRetryingNetworks(long now) {
         long interval = RETRY_INTERVAL.toNanos();
         Predicate<Turn<N, S>> isRetrying = turn ->

@@ -12,39 +12,56 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One namespace's part of the {@link GatewayBudget}. A live node prepays the memory of a connection and its streams,
- * so that other tenants cannot borrow it (I4). Sizes are estimates in bytes. Thread-safe.
+ * One namespace's part of the {@link GatewayBudget}. Sizes are estimates in bytes. Thread-safe.
+ *
+ * <p>For each live node, the namespace is charged in advance for one connection and its streams, whether or not the
+ * node is connected. Other tenants cannot borrow this prepaid memory, so it is still there when the node reconnects
+ * (I4).
  */
 public final class NamespaceBudget {
-    /** Enough for five enrolled nodes that are connected and watch, and for one more connection. */
+    /**
+     * The memory that every namespace is guaranteed. It is enough for five enrolled nodes that each have a connection
+     * and a watch, and for one more connection.
+     */
     static final int SHARE_BYTES = 448 << 10;
 
     static final int SHARE_CONNECTIONS = 8;
 
-    /** An empty namespace's trust policy, watch history, charts and metrics. */
+    /** The memory of a namespace without nodes: its trust policy, watch history, charts and metrics. */
     private static final int EMPTY_BYTES = 96 << 10;
 
     /** An idle connection needs 10 to 24 KiB of heap, depending on its chain, and up to 22 KiB in the TLS library. */
     private static final int CONNECTION_BYTES = 40 << 10;
 
-    /** A connection, a heartbeat stream, a watch and another call. */
+    /**
+     * The memory that is charged in advance for each live node: a connection, a heartbeat stream, a watch and one more
+     * call.
+     */
     private static final int PREPAID_BYTES = CONNECTION_BYTES + (15 << 10);
 
-    /** A node's entry and lease, and its part of the watch history. */
+    /** The memory of a node's registry entry, its lease and its part of the watch history. */
     private static final int NODE_BYTES = 2 << 10;
 
-    /** The further copies of each byte of metadata: two for Java strings, the encoded list, and the watch history. */
+    /**
+     * The number of additional bytes that each byte of metadata occupies: two in Java strings, one in the encoded node
+     * list, and one in the watch history.
+     */
     private static final int METADATA_COPIES = 4;
 
     private static final int NODE_ID_BYTES = 256;
 
-    /** An identity, a join token or a block, with the longest reason, so that a revocation needs no further room. */
+    /**
+     * The memory of one stored record: an identity, a join token or a blocked certificate. It includes the longest
+     * reason that a revocation can add to the record, so a revocation never needs more memory.
+     */
     public static final long RECORD_BYTES = 4 << 10;
 
     /** The memory for each character of certificates or keys, which are kept both as text and as parsed objects. */
     public static final long PARSED_FACTOR = 16;
 
-    /** The part of {@link #EMPTY_BYTES} that pays for the first records. */
+    /**
+     * The first records of a namespace, up to this size, are not charged, because {@link #EMPTY_BYTES} includes them.
+     */
     private static final int INCLUDED_RECORD_BYTES = 48 << 10;
 
     public static final String NO_ROOM = "the gateway's memory budget has no room for this change; remove what the"
@@ -55,7 +72,10 @@ public final class NamespaceBudget {
     private final SharedCapacity.Account memory;
     private final SharedCapacity.Account connections;
 
-    /** Records have their own account, so that a large CRL uses neither the nodes' share nor their small loan. */
+    /**
+     * The memory of stored records. It has its own account, so that a large CRL cannot use up the memory that the
+     * namespace's nodes are guaranteed or may borrow from the reserve.
+     */
     private final SharedCapacity.Account records;
 
     private boolean isServed;
@@ -78,7 +98,10 @@ public final class NamespaceBudget {
         return memory.claimOn(capacity) + records.claimOn(capacity) + connections.claimOn(capacity);
     }
 
-    /** Charges records that are already stored, and therefore cannot be refused, or releases a negative amount. */
+    /**
+     * Charges the memory of records without checking for room, because they are already stored and cannot be refused. A
+     * negative amount releases memory.
+     */
     public void addRecords(long bytes) {
         records.add(bytes, 0, 0);
     }
@@ -88,7 +111,10 @@ public final class NamespaceBudget {
         return records.tryAdd(bytes, 0, 0);
     }
 
-    /** Reserves nothing, so concurrent requests can exceed the budget by one record each. */
+    /**
+     * Returns whether another record fits. This method reserves nothing, so concurrent requests can exceed the budget
+     * by one record each.
+     */
     public boolean hasRoomForRecord() {
         return hasRoomForRecords(RECORD_BYTES);
     }
@@ -106,7 +132,10 @@ public final class NamespaceBudget {
         }
     }
 
-    /** Committed state cannot be refused, even if a gateway with a larger heap has accepted it. */
+    /**
+     * Charges the memory of the namespace's committed state. The state cannot be refused any more, so it is charged
+     * even if it exceeds the budget. That can happen if a gateway with a larger heap has accepted it.
+     */
     synchronized void setState(NamespaceState state) {
         if (!isServed) {
             return;
@@ -119,7 +148,10 @@ public final class NamespaceBudget {
         setState(EMPTY_BYTES + nodes + endedSessions, prepaidFor(state.liveCount(), state.detailBytes()));
     }
 
-    /** Includes one list of all nodes, without which no watch could start. */
+    /**
+     * Returns the memory to charge in advance. Besides the connections of the live nodes, it covers the buffer for one
+     * list of all nodes, because every watch begins with that list.
+     */
     private static long prepaidFor(long liveNodes, long detailBytes) {
         return PREPAID_BYTES * liveNodes + GatewayBudget.DIRECT_FACTOR * detailBytes;
     }
@@ -133,7 +165,7 @@ public final class NamespaceBudget {
     /**
      * Reserves what a registration needs while it is queued, and what it adds to the state.
      *
-     * @return the release, which must run when the registration has been committed or refused
+     * @return an action that releases the reservation, and must run when the registration has been committed or refused
      * @throws RefusedException if there is no room
      */
     public Runnable reserveRegistration(NodeDetails details, Optional<Node> replaced) {
@@ -186,7 +218,10 @@ public final class NamespaceBudget {
         release(CONNECTION_BYTES);
     }
 
-    /** Reserves nothing, so concurrent enrollments can exceed the budget by one identity each. */
+    /**
+     * Returns whether another enrolled identity fits. This method reserves nothing, so concurrent enrollments can
+     * exceed the budget by one identity each.
+     */
     public boolean hasRoomForIdentity() {
         return memory.hasRoom(RECORD_BYTES) && hasRoomForRecord();
     }

@@ -41,7 +41,7 @@ public final class NamespaceQuotas {
 
     private void put(NamespaceName namespace, Settings quotas) {
         typed.put(namespace, Quotas.from(quotas));
-        effective.put(namespace, quotas); // This comes last, because it makes the namespace known.
+        effective.put(namespace, quotas); // Must come last, because isKnown() reads this map.
     }
 
     /** Forgets a deleted namespace, which must have no calls in flight. */

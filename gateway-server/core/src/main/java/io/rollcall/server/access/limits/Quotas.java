@@ -16,7 +16,10 @@ public record Quotas(
         int nodeWriteRate,
         int readRate) {
 
-    /** The number of connections for which the derived limits have the following values. */
+    /**
+     * The limits on watches, calls and their memory are proportional to {@code quota-connections}. The following
+     * constants are their values for this number of connections.
+     */
     private static final int BASE_CONNECTIONS = 10_000;
 
     private static final int BASE_WATCHERS = 10_000;
@@ -24,7 +27,10 @@ public record Quotas(
     private static final long BASE_CALL_MEMORY = 128L << 20;
     private static final long BASE_BUFFERED_BYTES = 64L << 20;
 
-    /** The derived limits fall no further, because even a few connections can carry many streams and large replies. */
+    /**
+     * A smaller {@code quota-connections} is treated as this value when the other limits are derived from it, because
+     * even a few connections can carry many streams and large replies.
+     */
     private static final int FLOOR_CONNECTIONS = 1_000;
 
     /** Reads the quotas from a namespace's settings, and derives the limits on watches, calls and their memory. */

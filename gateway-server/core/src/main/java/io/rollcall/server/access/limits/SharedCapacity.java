@@ -7,23 +7,35 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * A resource that the namespaces share (I4). Each account has a guaranteed share, and borrows beyond it while there is
- * room. An account claims {@code max(share, stored + max(prepaid, open))}, so it can always open what it has prepaid.
- * Thread-safe.
+ * A resource that the namespaces share (I4). Each namespace draws on it through an account, which has a guaranteed
+ * share and can borrow more while there is room. Thread-safe.
+ *
+ * <p>An account tracks three amounts: what its state occupies ({@code stored}), what its connections and calls use
+ * ({@code open}), and what it has set aside for them in advance ({@code prepaid}). Its claim on the capacity is
+ * {@code max(share, stored + max(prepaid, open))}, so using a prepaid amount never requires a loan. The capacity is
+ * divided as follows:
  *
  * <pre>
  *   | shares | lent to any account: 3/4 | lent only to small accounts: 1/4 | for new shares |
  * </pre>
  *
- * Without the last quarter, a large tenant could take whatever a small one releases while its nodes restart. That
- * quarter is the reserve. All accounts of a team together get no more of it than one small account. Only what the team
- * has taken from the reserve counts, so its small namespaces can still restart beside its large ones.
+ * The quarter that only small accounts can borrow is called the reserve. A small tenant releases capacity while its
+ * nodes restart. Without the reserve, a large tenant could take that capacity, and the nodes could not return.
+ *
+ * <p>All accounts of a team together may take no more from the reserve than one small account may. The team's other
+ * loans do not count toward this limit, so its small namespaces can still restart even if it also has large ones.
  */
 public final class SharedCapacity {
-    /** One part in this many cannot be borrowed, so that tenants cannot prevent the creation of a namespace. */
+    /**
+     * The divisor for the part of the capacity that is never lent. That part is kept for the shares of new namespaces,
+     * so that existing tenants cannot prevent their creation.
+     */
     private static final int RESERVED_PART = 32;
 
-    /** An account is small while its loan is at most one part in this many, so the last quarter suffices for 16. */
+    /**
+     * An account is small while it has borrowed at most 1/64 of the lendable capacity. The reserve, which is a quarter
+     * of that capacity, therefore suffices for 16 small accounts.
+     */
     private static final int SMALL_PART = 64;
 
     private static final int QUIET_POLLS = 60; // This outlasts the retry delay of refused clients.
@@ -33,10 +45,13 @@ public final class SharedCapacity {
     private final AtomicLong pollsUntilQuiet = new AtomicLong();
     private final AtomicLong claimed = new AtomicLong();
 
-    /** The part of the reserve that each team holds. Guarded by {@code this}, and unused while the reserve is. */
+    /**
+     * The amount that each team has borrowed from the reserve. Empty while nobody uses the reserve. Guarded by
+     * {@code this}.
+     */
     private final Map<Borrower, Long> reserveLoans = new HashMap<>();
 
-    /** A tenant has a separate loan for each purpose. */
+    /** What an account is used for. A team's loans from the reserve are limited separately for each purpose. */
     enum Purpose {
         NODES,
         RECORDS
@@ -57,7 +72,10 @@ public final class SharedCapacity {
         return claimed.get();
     }
 
-    /** Returns whether large accounts cannot borrow, or an account was refused within the last polls. */
+    /**
+     * Returns whether the resource is exhausted: either only the reserve is left, or an account was refused within the
+     * last {@link #QUIET_POLLS} calls of this method.
+     */
     boolean pollExhausted() {
         return pollsUntilQuiet.getAndDecrement() > 0 || claimed() > reserveStart();
     }
@@ -96,7 +114,11 @@ public final class SharedCapacity {
         return true;
     }
 
-    /** A release repays the reserve first, and no team can hold more of the reserve than is in use. */
+    /**
+     * Returns what the borrower would hold of the reserve after its claim has changed by {@code growth}. Capacity that
+     * the borrower releases repays its loan from the reserve first. The result never exceeds the part of the reserve
+     * that is in use.
+     */
     private long reserveLoanAfter(Borrower borrower, long growth, long claimedAfter) {
         return Math.max(0, Math.min(reserveLoans.getOrDefault(borrower, 0L) + growth, claimedAfter - reserveStart()));
     }
@@ -104,7 +126,9 @@ public final class SharedCapacity {
     private synchronized void updateReserveLoan(Borrower borrower, long growth) {
         if (claimed() <= reserveStart()) {
             reserveLoans.clear();
-        } else if (borrower.tenant().isTeam()) { // Any other tenant has one account, whose loan is already limited.
+        } else if (borrower.tenant().isTeam()) {
+            // Only teams are tracked. Any other tenant has one account per purpose, whose loan tryBorrow() already
+            // limits.
             reserveLoans.put(borrower, reserveLoanAfter(borrower, growth, claimed()));
         }
     }
@@ -144,7 +168,9 @@ public final class SharedCapacity {
             return tryAdd(moreStored, 0, 0) && tryAdd(-moreStored, 0, 0);
         }
 
-        /** Returns whether the account could open this much more without the reserve. */
+        /**
+         * Returns whether the account's {@code open} amount could grow by this much without borrowing from the reserve.
+         */
         synchronized boolean hasRoomToOpen(long moreOpen) {
             long growth = claim(0, 0, moreOpen) - claim(0, 0, 0);
             return growth == 0 || claimed() + growth <= reserveStart();
@@ -159,7 +185,9 @@ public final class SharedCapacity {
             stored += moreStored;
             prepaid += morePrepaid;
             open += moreOpen;
-            if (growth != 0) { // Most calls stay within the claim, and need not contend for the shared counter.
+            if (growth != 0) {
+                // Most calls fit within what the account has already claimed. Skipping them avoids contention on the
+                // counter that all accounts share.
                 charge(growth);
             }
         }

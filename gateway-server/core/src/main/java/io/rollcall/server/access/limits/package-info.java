@@ -1,5 +1,6 @@
 /**
- * Per-namespace quotas on the gateway's resources, and an estimate of the memory needed if all quotas are fully used.
+ * Each namespace's quotas, the budget of memory and connections that all namespaces share, and the backlog of TLS
+ * handshakes.
  */
 @NullMarked
 package io.rollcall.server.access.limits;

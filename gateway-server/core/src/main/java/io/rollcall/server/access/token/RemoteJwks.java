@@ -155,7 +155,11 @@ public final class RemoteJwks implements KeySource {
         return this;
     }
 
-    /** Uses the keys of a replaced source until the first fetch, but no longer than that source would have. */
+    /**
+     * Takes over the keys of the source that this one replaces, so that tokens can be verified until the first fetch
+     * succeeds. Keys that came from a URL keep the time of their last fetch, so the replacement does not extend their
+     * validity.
+     */
     public void inherit(KeySource replaced) {
         lastGood = replaced instanceof RemoteJwks remote
                 ? Optional.ofNullable(remote.lastGood)
@@ -290,7 +294,12 @@ public final class RemoteJwks implements KeySource {
         }
     }
 
-    /** The first keys are never refused, because the gateway may have served them before it restarted. */
+    /**
+     * Charges the memory of the fetched keys to the namespace's budget, in place of the previous keys. The first keys
+     * are charged even if there is no room, because the gateway may have been using them before it restarted.
+     *
+     * @throws IllegalArgumentException if later keys do not fit into the budget
+     */
     private synchronized void charge(long bytes) {
         if (budget == null) {
             return;

@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
  * Limits how many token signatures the clients of one namespace can make the gateway verify (I4). Verification runs on
  * the event loops before any quota applies, and a client can send a different or invalid token with every call.
  *
- * <p>Each connection may present one new token every 30 seconds, so neither mass reconnects nor another client's
- * behavior can prevent a node from authenticating. Further tokens are charged to the namespace. Thread-safe.
+ * <p>Each connection may present one new token every 30 seconds for free, so neither mass reconnects nor another
+ * client's behavior can prevent a node from authenticating. Further tokens count against a rate limit that the whole
+ * namespace shares. Thread-safe.
  */
 final class SignatureBudget {
     static final int BURST = 250;
@@ -21,7 +22,10 @@ final class SignatureBudget {
     private static final long FREE_INTERVAL_MILLIS = Duration.ofSeconds(30).toMillis();
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** The sum of the wall clock's forward steps. A backward step would otherwise suspend the bucket's refill. */
+    /**
+     * The bucket's clock, which follows the wall clock but only moves forward. If the bucket used the wall clock
+     * directly, it would stop refilling after that clock was set back.
+     */
     private long elapsedNanos;
 
     private long updatedAtMillis = Long.MAX_VALUE;
@@ -29,7 +33,8 @@ final class SignatureBudget {
 
     /** @throws RefusedException RATE_EXCEEDED if the token must not be verified now */
     synchronized void charge(TokenPresenter presenter, long nowMillis) {
-        // The absolute value prevents a backward step of the wall clock from suspending the allowance.
+        // Use the absolute value, so that the connection still gets its free verification after the wall clock was set
+        // back.
         if (Math.abs(nowMillis - presenter.lastFreeVerificationMillis) >= FREE_INTERVAL_MILLIS) {
             presenter.lastFreeVerificationMillis = nowMillis;
             return;

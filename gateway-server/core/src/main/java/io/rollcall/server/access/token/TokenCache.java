@@ -52,7 +52,10 @@ public final class TokenCache {
 
     private final LongAdder verifications = new LongAdder();
 
-    /** The time of the latest lookup, in milliseconds since the epoch. It is the cache's clock. */
+    /**
+     * The time of the latest lookup, in milliseconds since the epoch. The cache uses it as the current time when it
+     * expires entries.
+     */
     private volatile long lastLookupMillis;
 
     // Without expiry, the cache would fill up with the tokens that nodes have replaced, which looks like a memory leak.
@@ -70,7 +73,10 @@ public final class TokenCache {
         return verifications.sum();
     }
 
-    /** Frees the tokens, and thus the keys, of policies that have been replaced or deleted. */
+    /**
+     * Removes the tokens that were verified under a trust policy that has since been replaced or deleted. Each cached
+     * token refers to its signing key, and would keep that key in memory.
+     */
     public void retainGenerations(Set<Long> active) {
         cache.asMap().values().removeIf(token -> !active.contains(token.generation()));
     }

@@ -133,7 +133,8 @@ public final class TokenVerifier {
 
     private static SignedJWT parse(String jwt) {
         try {
-            // Look at the names first, because Nimbus decodes and validates a key in the header while it parses (I4).
+            // Check the header's parameter names before Nimbus parses the token. Nimbus would decode and validate a key
+            // in the header, which lets a client make the gateway do expensive work (I4).
             Map<String, Object> header =
                     JSONObjectUtils.parse(JOSEObject.split(jwt)[0].decodeToString(), Header.MAX_HEADER_STRING_LENGTH);
             if (KEY_PARAMETERS.stream().allMatch(name -> header.get(name) == null)) {

@@ -91,7 +91,11 @@ public final class CertificateReloader implements Reloadable {
         }
     }
 
-    /** The two settings that determine whether and where the gateway issues a certificate both need a restart. */
+    /**
+     * Returns whether the gateway can already issue the certificate that the changed configuration names, without a
+     * restart. That requires that it started with {@code tls-ca-key-file} and with the same {@code data-dir}, because
+     * neither setting can be reloaded.
+     */
     private boolean isIssuedBeforeRestart(GatewayConfig changed) {
         return startupConfig.get(Setting.TLS_CA_KEY_FILE).isPresent()
                 && startupConfig.get(Setting.DATA_DIR).equals(changed.get(Setting.DATA_DIR));

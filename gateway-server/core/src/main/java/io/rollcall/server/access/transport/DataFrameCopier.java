@@ -10,8 +10,9 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import java.util.Optional;
 
 /**
- * Gives each DATA frame a buffer of its own size. Netty passes a slice of everything that it has decrypted at once, so
- * one byte of an incomplete request would retain many kilobytes of direct memory that no budget counts (I4).
+ * Copies each HTTP/2 DATA frame into a buffer of its own size. Netty passes each frame as a slice of a larger buffer,
+ * which holds everything that it decrypted at once. Without the copy, one byte of an incomplete request could keep many
+ * kilobytes of direct memory in use that no budget counts (I4).
  */
 final class DataFrameCopier extends Http2FrameListenerDecorator {
     private DataFrameCopier(Http2FrameListener grpc) {

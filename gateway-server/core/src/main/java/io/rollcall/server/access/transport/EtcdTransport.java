@@ -42,7 +42,8 @@ public final class EtcdTransport {
             Optional<Path> ca,
             Optional<Path> certificate,
             Optional<Path> key) {
-        // gRPC rejects an address that carries a name such as etcd_1, so only the authority has the name.
+        // gRPC rejects a socket address that carries a host name such as etcd_1. Connect to the bare IP address, and
+        // pass the name only as the authority.
         InetAddress unnamed = InetAddresses.forString(socket.getAddress().getHostAddress());
         NettyChannelBuilder channel = NettyChannelBuilder.forAddress(new InetSocketAddress(unnamed, socket.getPort()))
                 .overrideAuthority(member.toString());
@@ -61,7 +62,7 @@ public final class EtcdTransport {
         }
     }
 
-    /** Reads each file separately, because {@link #builder} stops at the first file that cannot be used. */
+    /** Reports every file that cannot be used. {@link #builder} would stop at the first one. */
     public static void checkFiles(
             Optional<Path> ca, Optional<Path> certificate, Optional<Path> key, Problems problems) {
         ca.ifPresent(file -> problems.check(() -> PemFile.certificates("etcd-ca", file)));

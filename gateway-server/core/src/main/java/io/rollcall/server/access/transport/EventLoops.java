@@ -52,7 +52,11 @@ public final class EventLoops implements AutoCloseable {
         IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name + "-accept", true), io);
         workers = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name + "-net", true), io) {
-            /** Netty calls this method for each accepted socket. Registration makes gRPC set up TLS and HTTP/2. */
+            /**
+             * Delays the registration of an accepted socket until it is that socket's turn for a handshake. Netty calls
+             * this method for each accepted socket, and gRPC sets up TLS and HTTP/2 as soon as the socket is
+             * registered.
+             */
             @Override
             public ChannelFuture register(Channel socket) {
                 return PendingHandshake.of(socket).registerInTurn();
@@ -64,8 +68,10 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /**
-     * Returns an executor for use on the given loop. Netty 4.2 runs ordinary tasks, including those that they add, for
-     * up to a second before it polls its sockets again. It fetches scheduled tasks only once after each poll.
+     * Returns an executor that runs each task after the loop has next polled its sockets. Use it only on that loop.
+     *
+     * <p>Netty 4.2 keeps running ordinary tasks, including newly added ones, for up to a second before it polls again.
+     * It fetches scheduled tasks only once after each poll, so the executor schedules each task with a delay of zero.
      */
     private static Executor afterNextPoll(EventExecutor loop) {
         return task -> {

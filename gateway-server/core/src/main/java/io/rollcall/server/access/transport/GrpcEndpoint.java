@@ -35,7 +35,10 @@ public final class GrpcEndpoint implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 64 << 10;
     private static final int MAX_CALLS_PER_CONNECTION = 100;
 
-    /** The calls that a client may cancel on one connection in each window, which bounds a rapid reset attack. */
+    /**
+     * The number of calls that a client may cancel on one connection within {@link #RESET_WINDOW_SECONDS}. The limit
+     * protects against the HTTP/2 rapid reset attack.
+     */
     private static final int MAX_RESETS = 500;
 
     private static final int RESET_WINDOW_SECONDS = 10;

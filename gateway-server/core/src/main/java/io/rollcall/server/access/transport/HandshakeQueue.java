@@ -49,12 +49,16 @@ final class HandshakeQueue {
     static final int MAX_UNCONGESTED = 16;
 
     /**
-     * A new handshake begins after at most this many turns of the others, so that clients who send their messages in
-     * endless fragments cannot keep out other networks. A handshake needs fewer turns, so open ones do not accumulate.
+     * The maximum number of turns that handshakes in progress get before a new handshake begins. Without this limit,
+     * clients that send their messages in endless fragments could keep out other networks. A normal handshake needs
+     * fewer turns than this, so handshakes in progress do not accumulate.
      */
     static final int MAX_TURNS_BETWEEN_STARTS = 4;
 
-    /** As long as Rollcall's clients wait. A fleet that is refused all at once would also return all at once. */
+    /**
+     * The time after which a waiting socket is refused. It matches the time for which Rollcall's clients wait. A
+     * shorter time would not help, because nodes that are all refused at once would also all return at once.
+     */
     private static final Duration MAX_DELAY = Duration.ofMinutes(2);
 
     private final Executor afterNextPoll;
@@ -133,8 +137,9 @@ final class HandshakeQueue {
     }
 
     /**
-     * Runs at least one turn. The slice may last as long as the loop has just spent on other work. Otherwise, a tenant
-     * that keeps the loop busy with calls would leave almost no time for the handshakes of other tenants.
+     * Runs one slice of handshake work, which has at least one turn. The slice may last as long as the loop has just
+     * spent on other work, up to {@link #MAX_SLICE_NANOS}. With slices of a fixed, short length, a tenant that keeps
+     * the loop busy with calls would leave almost no time for the handshakes of other tenants.
      */
     private void runSlice() {
         long start = ticker.read();
@@ -161,8 +166,12 @@ final class HandshakeQueue {
     }
 
     /**
-     * Begins one handshake, or a whole turn of them if few networks have steps. The clients of a load balancer can be told
-     * apart only once they have begun, so the steps of one flooding client must not hold back the others.
+     * Begins one waiting handshake. While only a few networks have handshakes in progress, keeps beginning more until
+     * the turn ends.
+     *
+     * <p>This matters behind a load balancer, whose clients all share one network until their handshakes have begun and
+     * their PROXY headers have been read. If each turn began only one handshake, the steps of a single flooding client
+     * would hold back all others.
      */
     private void runBacklogTurn(long nanos) {
         long start = ticker.read();
@@ -174,7 +183,10 @@ final class HandshakeQueue {
                 && ticker.read() - start < nanos);
     }
 
-    /** Without congestion, even a client that has disconnected is read, because its input may explain a failure. */
+    /**
+     * Begins a socket's handshake. If the client has already disconnected, the handshake is skipped only under
+     * congestion. At other times it still runs, because the client's input may show why the connection failed.
+     */
     private void begin(NewSocket socket) {
         size.decrementAndGet();
         if (isCongested() && socket.isDisconnected()) {

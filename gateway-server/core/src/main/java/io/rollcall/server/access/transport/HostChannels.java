@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds gRPC channels to any host that {@link HostPort} accepts. gRPC's own resolver refuses names that {@link URI}
- * does not consider host names, such as {@code etcd_1}, although DNS and Docker Compose allow them. With
- * that resolver, each failed lookup is also logged with a stack trace; see {@link HostLookups} for the replacement.
+ * does not consider host names, such as {@code etcd_1}, although DNS and Docker Compose allow them. It also logs a
+ * stack trace for each failed lookup. These channels resolve names with {@link HostLookups} instead.
  */
 public final class HostChannels {
     private static final String SCHEME = "rollcall-host";
@@ -72,7 +72,7 @@ public final class HostChannels {
             return true;
         }
 
-        /** Returns the lowest priority, so that DNS remains the scheme of targets that have none. */
+        /** Returns the lowest priority, so that gRPC keeps using its DNS resolver for targets that have no scheme. */
         @Override
         protected int priority() {
             return 0;

@@ -17,7 +17,10 @@ public final class HostLookups {
     private static final Logger log = LoggerFactory.getLogger(HostLookups.class);
     private static final int MAX_FAILING_HOSTS = 1_000;
 
-    /** The state belongs to the process, like the JVM's DNS cache, because it must outlast the failing channels. */
+    /**
+     * The hosts whose last lookup failed. The set is static, because it must outlast the channels whose connections
+     * fail.
+     */
     private static final Set<String> FAILING = Collections.newSetFromMap(Caffeine.newBuilder()
             .maximumSize(MAX_FAILING_HOSTS)
             .executor(Runnable::run)

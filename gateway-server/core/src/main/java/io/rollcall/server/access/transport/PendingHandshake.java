@@ -97,7 +97,10 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
         return registered;
     }
 
-    /** Only Linux reveals this before the socket is read. Elsewhere, the handshake begins and then fails. */
+    /**
+     * Returns whether the client has closed the connection. Only Linux can report this before the socket is read. On
+     * other systems, the handshake of a disconnected client begins and then fails.
+     */
     @Override
     public boolean isDisconnected() {
         return !socket.isOpen()
@@ -200,8 +203,9 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
     }
 
     /**
-     * Closes the socket after the client has disconnected. Netty would otherwise close it before the held input has
-     * been handled, and the TLS handler would then report only that it cannot write its alert.
+     * Handles the end of the client's input: first processes the input that this handler has held back, and then closes
+     * the socket. By default, Netty would close the socket first. The TLS handler would then report only that it cannot
+     * write its alert, instead of the real cause of the failure.
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {

@@ -68,7 +68,8 @@ public final class ServerTls {
                     .option(
                             OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
                             settings.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE))
-                    // A task would suspend and resume the handshake, only to run on the same event loop.
+                    // Validate certificates inline. With tasks, the TLS library would suspend and resume the handshake,
+                    // only to run the validation on the same event loop.
                     .option(OpenSslContextOption.USE_TASKS, false)
                     .build();
         } catch (SSLException e) {

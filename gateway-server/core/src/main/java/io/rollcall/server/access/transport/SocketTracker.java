@@ -219,8 +219,9 @@ public final class SocketTracker implements AutoCloseable {
         }
 
         /**
-         * Closes an unauthenticated socket of the network that has the most, unless the new client's network has about
-         * as many. Returns whether a socket was closed.
+         * Tries to make room for a new socket when the port is full. Closes an unauthenticated socket from the network
+         * that has the most unauthenticated sockets, unless the new client's network has about as many. Returns whether
+         * a socket was closed.
          */
         private boolean evictFor(PendingHandshake newcomer) {
             Optional<PendingHandshake> evicted = pending.evictFor(newcomer.client());

@@ -44,8 +44,9 @@ public final class ClientTrustManager extends ChainTrustManager {
     private final TrustPolicies policies;
     private final Clock clock;
     /**
-     * Successful validation results, keyed by the hash of the chain. Each chain is checked during the handshake, when
-     * its connection is registered, and at every reconnect. After a hit, the certificates are not even parsed.
+     * Successful validation results, keyed by the hash of the chain. The same chain is validated during the handshake,
+     * again when its connection is registered, and at every reconnect. On a cache hit, the certificates are not even
+     * parsed.
      */
     private final Cache<HashCode, Validation> cache = Caffeine.newBuilder()
             .maximumSize(CACHE_SIZE)
@@ -150,12 +151,18 @@ public final class ClientTrustManager extends ChainTrustManager {
         return validation;
     }
 
-    /** Frees the results, and thus the CAs, of policies that have been replaced or deleted. */
+    /**
+     * Removes the results that belong to a trust policy that has since been replaced or deleted. Each cached result
+     * refers to its CAs, and would keep them in memory.
+     */
     public void retainGenerations(Set<Long> active) {
         cache.asMap().values().removeIf(cached -> !active.contains(cached.generation()));
     }
 
-    /** Every revocation gives the namespace's policy a new generation, which makes the cached results outdated. */
+    /**
+     * Returns whether a cached result still applies. Every revocation gives the namespace's policy a new generation, so
+     * comparing generations is enough to detect one.
+     */
     private boolean isCurrent(Validation cached, Instant now) {
         TrustPolicy policy = policies.find(cached.id().caller().namespace());
         return policy != null
@@ -178,7 +185,8 @@ public final class ClientTrustManager extends ChainTrustManager {
     private static HashCode hash(X509Certificate[] chain) throws CertificateException {
         Hasher hasher = Hashing.sha256().newHasher();
         for (X509Certificate certificate : chain) {
-            // The bytes have not been parsed yet, so only the lengths separate the certificates.
+            // Include each length in the hash. The bytes have not been parsed yet, so a client could otherwise split
+            // the bytes of a cached chain differently and get the same hash.
             byte[] encoded = certificate.getEncoded();
             hasher.putInt(encoded.length).putBytes(encoded);
         }

@@ -48,7 +48,7 @@ public record TrustPolicy(
                 0);
     }
 
-    /** Returns the same instance at each call. */
+    /** Returns the namespace's CAs and CRLs. Every call returns the same instance. */
     public TrustMaterial material() {
         return materialSource.get();
     }

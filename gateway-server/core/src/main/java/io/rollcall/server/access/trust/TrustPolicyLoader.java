@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  * Loads and activates trust policies. A namespace's policy is replaced only if all of its files are valid. Thread-safe.
  */
 public final class TrustPolicyLoader {
-    /** A stored CRL is never dated in the future, even if this gateway's clock is behind that of the writer. */
+    /**
+     * The time against which stored CRLs are checked. The gateway that stored a CRL has already checked its date. With
+     * this value, a gateway whose clock is behind does not refuse that CRL as dated in the future.
+     */
     private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     private final TrustPolicies policies;
@@ -49,7 +52,10 @@ public final class TrustPolicyLoader {
     private final KeySetReporter reporter;
     private final Map<NamespaceName, RemoteJwks> activeSources = new ConcurrentHashMap<>();
 
-    /** The results of the latest trial fetches, which an import collects at its next attempt. */
+    /**
+     * The latest trial fetches of key set URLs. An import that does not wait for a fetch finds the result here when it
+     * retries.
+     */
     private final AsyncCache<RemoteJwks.Endpoint, Optional<String>> probes =
             Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).buildAsync();
 
@@ -96,13 +102,14 @@ public final class TrustPolicyLoader {
         problems.check(() -> keys(config, trust));
     }
 
-    /** Parses the CAs and CRLs of a record. The result does not depend on the time. */
+    /** Parses the CAs and CRLs that are stored for a namespace. The result does not depend on the current time. */
     public static TrustMaterial stored(ExternalTrust trust, boolean dev) {
         return TrustMaterial.ofNamespace(dev, trust, END_OF_TIME);
     }
 
     /**
-     * Tries a key set URL that this gateway does not use yet, so that a wrong URL is not stored (I3).
+     * Fetches the namespace's key set URL once as a trial, so that a wrong URL is refused before it is stored (I3).
+     * Does nothing if the keys come from a file, or if this gateway already uses the URL.
      *
      * @param mayWait whether to block until the fetch has ended
      * @return false if the fetch is still in progress, and the caller should retry soon
@@ -127,8 +134,11 @@ public final class TrustPolicyLoader {
     }
 
     /**
-     * Activates stored trust without waiting for a key set URL, which must not delay a CRL. Until the first fetch, the
-     * previous keys apply. If there are none, tokens are refused with KEYS_UNAVAILABLE.
+     * Activates a namespace's stored CAs, CRLs and signing keys.
+     *
+     * <p>If the keys come from a URL, this method does not wait for them, because a slow server must not delay a new
+     * CRL. The previous keys apply until the first fetch succeeds. If there are no previous keys, tokens are refused
+     * with KEYS_UNAVAILABLE.
      *
      * @throws IllegalArgumentException if this gateway cannot use the trust
      */
@@ -153,7 +163,10 @@ public final class TrustPolicyLoader {
         }
     }
 
-    /** Returns the active source if it matches. A new source is not started. */
+    /**
+     * Returns the source of the namespace's signing keys. The active source is reused if its URL and settings are
+     * unchanged. A new source is returned without being started.
+     */
     private KeySource keys(IdentityConfig config, ExternalTrust trust) {
         NamespaceName name = trust.name();
         if (trust.jwksUrl().isEmpty()) {
@@ -177,7 +190,8 @@ public final class TrustPolicyLoader {
     /**
      * Raises or clears the alarms about expired CAs, outdated CRLs and a gateway that serves none of its namespaces.
      *
-     * @param configured the namespaces that are in the configuration file, or have left it with their data
+     * @param configured the namespaces that are in the configuration file, and those that were removed from the file
+     *     but still have stored data
      */
     public synchronized void updateAlarms(Set<NamespaceName> configured) {
         policies.external().forEach(policy -> new TrustAlarms(alarms, Optional.of(policy.namespace()))
@@ -185,7 +199,8 @@ public final class TrustPolicyLoader {
         Set<NamespaceName> unserved = new TreeSet<>();
         if (policies.isEmpty()) {
             unserved.addAll(configured);
-            // A stored namespace that cannot be used has its own alarm. A new gateway has no namespace at all.
+            // Also list the stored namespaces that cannot be used, which their own alarms identify. On a new gateway
+            // without any namespace, the set stays empty and no alarm is raised.
             alarms.all().stream()
                     .map(Alarm::subject)
                     .filter(alarm ->

@@ -236,7 +236,8 @@ class GatewayBudgetTest {
         List<NamespaceBudget> served = new ArrayList<>();
         for (int number = 0; number < namespaces; number++) {
             served.add(serve(team + "-" + number, 0));
-            budget.tenants().put(team + "-" + number, team); // An adoption follows the first use of the budget.
+            // Assign the team only after the budget exists, as when a team adopts an existing namespace.
+            budget.tenants().put(team + "-" + number, team);
         }
         return served;
     }

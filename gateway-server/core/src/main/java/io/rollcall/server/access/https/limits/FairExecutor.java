@@ -13,9 +13,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Runs each caller's tasks on that caller's share of a thread pool. Further tasks wait without a thread, and as threads
- * become free, tenants take turns, then their namespaces, and then their callers. The user of this class must bound the
- * number of waiting tasks. Thread-safe.
+ * Runs each caller's tasks on that caller's share of a thread pool. If a caller has used up its share, its tasks wait
+ * in a queue. As threads become free, they go to each tenant in turn. Within a tenant, the namespaces take turns, and
+ * within a namespace, the callers do.
+ *
+ * <p>The queues are unbounded, so the user of this class must limit the number of waiting tasks. Thread-safe.
  */
 public final class FairExecutor {
     private final FairPool threads;
@@ -79,7 +81,10 @@ public final class FairExecutor {
         return task;
     }
 
-    /** Moves the callers who have only such a payer behind all others, and keeps their order. */
+    /**
+     * Moves the callers whose payer has just had its turn to the end of the queue, in their current order. Callers with
+     * several payers stay in place, because another payer can be charged for them.
+     */
     private void moveToEnd(Predicate<Payer> hadTurn) {
         for (Requester caller : List.copyOf(waiting.keySet())) {
             if (caller.payers().size() == 1

@@ -18,11 +18,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *   <li>The tenant holds less than the limit per tenant, so more accounts or namespaces give it no more capacity.
  *   <li>The tenant holds less than the amount that is still free. As the pool fills, the largest consumers are
  *       therefore refused first, and the rest of the pool remains available to tenants that hold little.
- *   <li>In a team, the {@link Payer} holds less than three quarters of what the team's other payers have left to it.
+ *   <li>If the tenant is a team, the {@link Payer} (usually one of its namespaces) holds less than three quarters of
+ *       the amount that the team's other payers leave available. One namespace therefore cannot use up its team's
+ *       share.
  * </ol>
  *
- * <p>A user of several tenants is charged to one that has capacity and holds the least, so one busy tenant does not
- * lock that user out of the others. {@linkplain Requester#isReserved Reserved} callers do not count toward the total.
+ * <p>A user may have roles in several tenants. Of those that still have capacity, the one that holds the least is
+ * charged, so one busy tenant does not lock the user out of the others. {@linkplain Requester#isReserved Reserved}
+ * callers do not count toward the total.
  *
  * <p>The conditions ignore the requested amount, so the last acquisition can exceed a limit. Otherwise, a response that
  * is larger than the limit could never be sent. Thread-safe.
@@ -104,7 +107,8 @@ public final class FairPool {
         if (held >= free) {
             return Optional.of(Limit.TOTAL);
         }
-        // Each unit that the tenant acquires also reduces the free amount, so it can get only half of the difference.
+        // Compute how much more the tenant can acquire. It must stay below the free amount, and each unit that it
+        // acquires also reduces that amount, so it can get only half of the difference between the two.
         long room = Math.min(maxPerTenant - held, (free - held + 1) / 2);
         return isTeam && byPayer.getOrDefault(payer, 0L) >= 3 * room ? Optional.of(Limit.TEAM) : Optional.empty();
     }

@@ -25,9 +25,10 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
     public static final Requester METRICS = reserved("(metrics)");
 
     /**
-     * A tenant, and the part of it that is charged.
+     * The account that is charged for a request: a tenant, and a namespace within that tenant.
      *
-     * @param namespace a name, or a placeholder in parentheses, which cannot be the name of a real namespace
+     * @param namespace a namespace's name, or a placeholder in parentheses, which cannot be the name of a real
+     *     namespace
      */
     public record Payer(Tenant tenant, String namespace) {
         static Payer single(String namespace) {
@@ -41,8 +42,10 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
     }
 
     /**
-     * Returns a caller with roles in these namespaces and teams. Callers with several namespaces of a team share one
-     * payer, so that they cannot use up the part of each namespace in turn.
+     * Returns a caller with roles in the given namespaces and teams.
+     *
+     * <p>A caller with roles in several namespaces of one team is charged to that team's common payer. If the
+     * namespaces were charged instead, the caller could use up the share of each one in turn.
      */
     public static Requester of(
             String user, Collection<String> namespaces, Collection<String> teamIds, Tenants tenants) {

@@ -1,7 +1,4 @@
-/**
- * Divides the web servers' shared resources, such as threads and memory, among users and namespaces (I4), and creates
- * the token buckets of all rate limits.
- */
+/** Divides the web servers' shared resources, such as threads and memory, among users and tenants (I4). */
 @NullMarked
 package io.rollcall.server.access.https.limits;
 
