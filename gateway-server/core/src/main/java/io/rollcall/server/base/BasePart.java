@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What the wiring of every other part needs. Features receive only the components that they use.
+ * The basic components from which the gateway's other parts are constructed. Only the code that constructs a part
+ * receives this whole record. Other classes receive just the components that they use.
  *
  * @param config the configuration at startup
- * @param onChange receives the namespace, or empty for the gateway, when something that the console shows has changed
- *     outside the registry; never blocks
+ * @param onChange called when something that the console shows has changed outside the registry. The argument is the
+ *     affected namespace, or empty for the whole gateway. Never blocks.
  * @param clock the wall clock, for displayed times and the validity periods of credentials
  * @param ticker the monotonic clock, for durations and deadlines
  */

@@ -59,8 +59,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         /** The changed peer-certificate, peer-key-file, peer-ca or peer-crl is unusable. Fix the file. */
         PEERS,
         /**
-         * A namespace's trust bundle, CRL or key set is unusable or exceeds the memory budget. Fix it, or add memory.
-         * Without an earlier valid version, the namespace is not served.
+         * A namespace's trust bundle, CRL or key set is unusable or exceeds the memory budget. If there is no earlier
+         * valid version, the namespace is not served. Fix the file, or add memory.
          */
         TRUST_POLICY,
         /**
@@ -75,13 +75,13 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         /** The gateway has namespaces, but serves none of them. Check the other alarms and the configuration file. */
         NO_NAMESPACE_SERVED,
         /**
-         * A namespace's signing keys cannot be fetched. Restore the JWKS URL within jwks-outage-tolerance, after which
-         * tokens are refused.
+         * A namespace's signing keys cannot be fetched. Once jwks-outage-tolerance has passed, its tokens are refused.
+         * Restore the JWKS URL before then.
          */
         TOKEN_KEYS,
         /**
-         * The signing keys for a Kubernetes rule cannot be fetched. Restore access within jwks-outage-tolerance, after
-         * which pods cannot enroll or renew.
+         * The signing keys for a Kubernetes rule cannot be fetched. Once jwks-outage-tolerance has passed, pods cannot
+         * enroll or renew. Restore access to the keys before then.
          */
         KUBERNETES_KEYS,
         /**
@@ -90,8 +90,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         KEY_SET,
         /**
-         * A CRL is outdated or not signed by a trusted CA, so revocations may be missing. Install a current CRL, or
-         * remove that of a removed CA.
+         * A CRL is outdated or not signed by a trusted CA, so revocations may be missing. Install a current CRL. If the
+         * CRL's CA was removed from the trust bundle, remove the CRL too.
          */
         REVOCATION_LIST,
         /**
@@ -119,8 +119,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         RECORD_DAMAGED,
         /**
-         * A client reported an unknown revision or epoch. If the store was restored, repeat the lost changes, above all
-         * revocations, and check for a second cluster.
+         * A client reported a revision or an epoch that the store does not have, so the store may have been restored.
+         * If it was, repeat the lost changes, especially revocations, and check whether a second cluster has formed.
          */
         ROLLED_BACK,
         /**
@@ -129,15 +129,17 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         ETCD_ROLLED_BACK,
         /**
-         * An endpoint belongs to another etcd cluster. Correct etcd-endpoints or DNS before the next restart. If etcd
-         * was restored, adopt the restore.
+         * An etcd endpoint belongs to another etcd cluster. Correct etcd-endpoints or DNS before the next restart. If
+         * etcd was restored, stop all gateways and run {@code rollcall-gateway adopt-restore}.
          */
         ETCD_CLUSTER_MISMATCH,
         /**
          * etcd is unreachable or has no quorum, so this gateway's state is stale. Restore the connection or the quorum.
          */
         ETCD_UNREACHABLE,
-        /** This gateway's state is stale although etcd responds. Check the CPU and disk load of both. */
+        /**
+         * This gateway's state is stale although etcd responds. Check the CPU and disk load of the gateway and of etcd.
+         */
         REPLICA_LAG,
         /**
          * etcd is full, so writes are refused and no gateway can join. Compact and defragment etcd, and disarm its
@@ -151,11 +153,14 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * {@code off} after enabling etcd's auto-compaction.
          */
         ETCD_HISTORY,
-        /** Cluster-wide settings differ, so each namespace follows its owner's. Give all gateways the same values. */
+        /**
+         * The gateways disagree on settings that must be the same on all of them. Each namespace follows the settings
+         * of the gateway that owns it. Give all gateways the same values.
+         */
         SETTINGS_MISMATCH,
         /**
-         * A gateway has disappeared, or the only other one has been stopped for ten minutes. Start it, or dismiss it on
-         * the console's Gateways page and keep its audit log.
+         * A gateway has disappeared, or the only other gateway has been stopped for ten minutes. Start that gateway
+         * again. If it will not return, dismiss it on the console's Gateways page, and keep its audit log.
          */
         GATEWAY_MISSING,
         /**
@@ -166,24 +171,30 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         /** An advertised address leads to the wrong gateway. Correct advertise-host, advertise-ports, DNS or NAT. */
         PEER_ADDRESS,
         /**
-         * This gateway gave up its namespaces and is not ready, because it cannot communicate with others. Proceed as
-         * for {@code peer_unreachable}.
+         * This gateway cannot communicate with the other gateways, so it has given up its namespaces and is not ready.
+         * Check firewalls, advertised addresses and peer certificates.
          */
         STEPPED_DOWN,
         /** This gateway cannot read the others' storage format, so it serves no nodes. Upgrade it. */
         GATEWAY_OUTDATED,
         /**
-         * This gateway is not ready, because another runs with a copy of its data directory. Restart that one with an
-         * empty directory, and keep its audit log.
+         * This gateway is not ready, because another gateway runs with a copy of its data directory. Stop the copy,
+         * keep its audit log, and restart it with an empty data directory.
          */
         DUPLICATE_GATEWAY_ID,
         /**
          * File descriptors are exhausted, so new connections wait. Raise the open file limit, or lower max-connections.
          */
         OPEN_FILES,
-        /** Namespaces cannot borrow more memory. Raise the memory limit or -Xmx, or lower the largest ones' quotas. */
+        /**
+         * The gateway's memory budget is exhausted, so large namespaces cannot grow. Raise the memory limit or -Xmx, or
+         * lower the quotas of the largest namespaces.
+         */
         MEMORY_BUDGET,
-        /** Namespaces cannot borrow more connections. Raise max-connections, or lower quota-connections. */
+        /**
+         * The gateway's connections are nearly used up, so large namespaces cannot open more. Raise max-connections, or
+         * lower quota-connections.
+         */
         CONNECTION_BUDGET,
         /** Two processes keep replacing each other's session. Give each its own node ID and credentials. */
         DUPLICATE_NODE,

@@ -88,7 +88,10 @@ public final class Alarms {
         return List.copyOf(current.values());
     }
 
-    /** An alarm may quote untrusted text, such as the name of a CA or the message of an exception. */
+    /**
+     * Makes a text safe to display on one line. An alarm may quote untrusted text, such as the name of a CA or the
+     * message of an exception.
+     */
     private static String printable(String text) {
         return Printable.line(text.replace('\n', ' '));
     }

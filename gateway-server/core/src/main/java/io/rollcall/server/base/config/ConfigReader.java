@@ -87,7 +87,8 @@ public final class ConfigReader {
         if (isOnEtcd() && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY_FILE)) {
             Optional<Path> peer = Optional.of(dataDir.resolve(GatewayConfig.ISSUED_PEER_FILE));
             values.putAll(Map.of(Setting.PEER_CERTIFICATE, peer, Setting.PEER_KEY_FILE, peer));
-            // With an external server certificate, tls-ca may hold a CA that must not be able to admit gateways.
+            // Default peer-ca to tls-ca only if the gateway also issues its server certificate. If that certificate
+            // comes from elsewhere, tls-ca may contain a public CA, which must not be able to admit gateways.
             if (!isSet(Setting.PEER_CA) && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY_FILE)) {
                 values.put(Setting.PEER_CA, values.getOrDefault(Setting.TLS_CA, Optional.empty()));
             }
@@ -232,7 +233,8 @@ public final class ConfigReader {
                 problems.add(
                         "advertise-ports: has a peer port (allowed only if store is etcd, but store is " + store + ")");
             }
-            // With a translated port, a proxy on this machine may forward the connections to a loopback address.
+            // Skip this check if the peer port is translated, because a proxy on this machine may then forward the
+            // connections to a loopback address.
             if (ports.peer().isEmpty() && isOnEtcd()) {
                 checkIfParsed(Setting.HOST, Setting.ADVERTISE_HOST, (host, advertised) -> {
                     if (Host.isLoopback(host) && advertised.isPresent() && !Host.isLoopback(advertised.get())) {

@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The trust of a namespace that has its own CA and token issuer. Both maps have the keys of the namespace's section.
- * The key {@code jwks} is an option if it is a URL, and otherwise a file.
+ * The CAs, CRLs, signing keys and token rules of a namespace that has its own CA and token issuer.
+ *
+ * <p>Both maps use the keys of the namespace's section in the configuration file. The key {@code jwks} is in
+ * {@code options} if its value is a URL, and in {@code files} if its value is a path.
  */
 public record ExternalTrust(NamespaceName name, Map<String, String> options, Map<String, InputFile> files) {
     public static final String JWKS = "jwks";
@@ -26,10 +28,10 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     public static final String FORCE = "force-replace";
     public static final String DISCOVERY = "discovery-credentials";
 
-    /** All keys of {@link #options}. They are stored, so they must not change. */
+    /** All keys that {@link #options} can have. The keys are part of the stored format, so they must not change. */
     public static final Set<String> OPTION_KEYS = Set.of(JWKS, RSA_ALGORITHM, ISSUER, BINDING, DISCOVERY);
 
-    /** All keys of {@link #files}, which are also stored. */
+    /** All keys that {@link #files} can have. The keys are part of the stored format, so they must not change. */
     public static final Set<String> FILE_KEYS = Set.of(BUNDLE, CRL, JWKS, JWKS_CA);
 
     public static final List<String> RSA_ALGORITHMS = List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
@@ -49,7 +51,7 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         return Optional.ofNullable(options.get(JWKS)).map(URI::create);
     }
 
-    /** Requires that there is no {@link #jwksUrl}. */
+    /** Returns the file with the signing keys. Call this method only if {@link #jwksUrl} is empty. */
     public InputFile jwks() {
         return Objects.requireNonNull(files.get(JWKS));
     }
@@ -69,7 +71,10 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         return Optional.ofNullable(options.get(ISSUER));
     }
 
-    /** Returns a message for each check of the active trust that would end because this trust omits its key. */
+    /**
+     * Compares this definition with the active one, and returns a message for each security check that would be turned
+     * off because this definition omits a key.
+     */
     public List<String> omittedChecks(ExternalTrust active) {
         List<String> omitted = new ArrayList<>();
         if (issuer().isEmpty() && active.issuer().isPresent()) {

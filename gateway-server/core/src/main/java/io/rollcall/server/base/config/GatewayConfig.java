@@ -110,7 +110,8 @@ public record GatewayConfig(
         for (Setting<?> setting : Setting.all()) {
             if (setting.isClusterWide() || setting.isPerNamespace()) {
                 String value = String.valueOf((setting.isReloadable() ? reloaded : this).get(setting));
-                // Setting a timeout to its default changes what a new managed namespace gets.
+                // A timeout that is explicitly set to its default value differs from one that is not set, because only
+                // an explicit value applies to new managed namespaces.
                 String origin = explicitTimeouts.has(setting) ? " (explicit)" : "";
                 common.put(setting.name(), Integer.toHexString((value + origin).hashCode()));
             }

@@ -21,12 +21,18 @@ public record LeaseSettings(
         Duration suspectAfter,
         Duration streamGrace,
         Duration failedRetention) {
-    /** Returns the namespace's current timing. A session may still have an earlier one. */
+    /**
+     * Returns the namespace's current timing. A session that began before the timing was changed may still have the
+     * earlier one.
+     */
     public LeaseTiming timing(NamespaceName namespace) {
         return overrides.apply(namespace).orElse(defaults);
     }
 
-    /** A legacy client cannot learn the interval, so its timing is never shorter than the gateway-wide one. */
+    /**
+     * Returns the timing for the namespace's legacy clients. They cannot learn a namespace's heartbeat interval from
+     * the gateway, so their timing is never shorter than the gateway-wide one.
+     */
     public LeaseTiming legacyTiming(NamespaceName namespace) {
         return timing(namespace).max(defaults);
     }

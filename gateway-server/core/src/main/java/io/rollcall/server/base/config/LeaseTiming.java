@@ -57,13 +57,13 @@ public record LeaseTiming(long intervalMillis, long timeoutMillis) {
         return Duration.ofMillis(timeoutMillis);
     }
 
-    /** Returns the shorter interval with the shorter timeout. */
+    /** Returns a timing with the shorter of the two intervals and the shorter of the two timeouts. */
     public LeaseTiming min(LeaseTiming other) {
         return new LeaseTiming(
                 Math.min(intervalMillis, other.intervalMillis), Math.min(timeoutMillis, other.timeoutMillis));
     }
 
-    /** Returns the longer interval with the longer timeout. */
+    /** Returns a timing with the longer of the two intervals and the longer of the two timeouts. */
     public LeaseTiming max(LeaseTiming other) {
         return new LeaseTiming(
                 Math.max(intervalMillis, other.intervalMillis), Math.max(timeoutMillis, other.timeoutMillis));

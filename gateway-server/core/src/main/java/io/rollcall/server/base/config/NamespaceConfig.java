@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * The trust in a namespace's section, before its files are read. {@link ExternalTrust} describes the keys of both maps.
+ * The token options and the paths of the trust files in a namespace's section, before the files are read.
+ * {@link ExternalTrust} describes the keys of both maps.
  */
 public record NamespaceConfig(NamespaceName name, Map<String, String> options, Map<String, Path> paths) {
     public NamespaceConfig {

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One section of {@code namespaces:}, with the files that it names. */
 public sealed interface NamespaceDefinition {
-    /** The section becomes part of a record, which must fit into one etcd request. */
+    /**
+     * The maximum length of a section in characters. The section is stored in a record, which must fit into one etcd
+     * request.
+     */
     int MAX_SECTION_LENGTH = 16 * 1024;
 
     NamespaceName name();
@@ -29,7 +32,8 @@ public sealed interface NamespaceDefinition {
     /**
      * A namespace whose credentials the gateway issues. An optional value is empty if the section omits it.
      *
-     * @param kubernetes the rule's values by key, with the content of {@code jwks-ca}; an empty map removes the rule
+     * @param kubernetes the rule under which Kubernetes pods may enroll, as a map from each key to its value. The value
+     *     of {@code jwks-ca} is the file's content instead of its path. An empty map removes the rule.
      */
     record Managed(
             NamespaceName name,
@@ -44,7 +48,10 @@ public sealed interface NamespaceDefinition {
         /** @param value null if the section restores the defaults */
         public record Lifetime(@Nullable Duration value) {}
 
-        /** Returns the part that corresponds to external trust, which determines who is admitted. */
+        /**
+         * Returns a copy with only the values that determine who is admitted, as {@link ExternalTrust} does for a
+         * namespace with its own CA.
+         */
         public Managed trustOnly() {
             return new Managed(name, NamespaceSettings.NONE, Optional.empty(), certificateOnlyDiscovery, kubernetes);
         }

@@ -51,7 +51,10 @@ final class NamespaceReader {
         this.problems = problems;
     }
 
-    /** Returns the valid settings, and reports the others. Call this method first, so that their keys are known. */
+    /**
+     * Returns the section's valid settings, and reports the invalid ones. Call this method before {@link #trust} or
+     * {@link #managed}, which would otherwise report the settings' keys as unknown.
+     */
     NamespaceSettings settings() {
         NamespaceSettings own = NamespaceSettings.NONE;
         for (Setting<?> setting : Setting.ofNamespaces()) {
@@ -75,12 +78,20 @@ final class NamespaceReader {
         return reportingErrors(this::read).filter(config -> problems.all().size() == earlierProblems);
     }
 
-    /** The kind is explicit, so that a forgotten {@code trust-bundle} cannot create a CA. */
+    /**
+     * Returns whether the section has {@code managed: true}. This is never inferred from a missing
+     * {@code trust-bundle}, because the gateway would then create a CA for a namespace whose author only forgot that
+     * key.
+     */
     boolean isManaged() {
         return flag("managed", false);
     }
 
-    /** Like {@link #trust}, for a managed namespace. The function returns the file for a path in the section. */
+    /**
+     * Parses the section of a managed namespace, and reports errors as {@link #trust} does.
+     *
+     * @param files returns the file for a path that the section names
+     */
     Optional<Managed> managed(NamespaceSettings settings, Function<String, InputFile> files) {
         return reportingErrors(() -> {
             Managed managed = new Managed(
@@ -151,7 +162,7 @@ final class NamespaceReader {
         }
     }
 
-    /** The result is incomplete if an error was reported. */
+    /** Reads the keys of a namespace with its own CA. The result is incomplete if an error was reported. */
     private NamespaceConfig read() {
         keys.file(BUNDLE).ifPresent(file -> paths.put(BUNDLE, file));
         readKeySet();

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The values that a namespace has for {@link Setting#ofNamespaces}, or changes to those values. For every other
- * setting, the namespace follows the gateway-wide value.
+ * A namespace's own values for the settings in {@link Setting#ofNamespaces}. If a setting has no value here, the
+ * namespace follows the gateway-wide value. The same type also describes a set of changes to those values.
  *
  * @param values the text of each value in configuration syntax, by the setting's name
  */
 public record NamespaceSettings(Map<String, String> values) {
     public static final NamespaceSettings NONE = new NamespaceSettings(Map.of());
 
-    /** The change that selects the value that a new namespace of the same kind gets. */
+    /** In a set of changes, this value resets a setting to what a new namespace of the same kind would get. */
     public static final String DEFAULT = "default";
 
     private static final Duration MANAGED_TIMEOUT = Duration.ofSeconds(30);
@@ -37,9 +37,12 @@ public record NamespaceSettings(Map<String, String> values) {
     }
 
     /**
-     * Replaces each timeout that is absent or {@link #DEFAULT} with the one that a new managed namespace gets: the
-     * gateway's explicit value, or else 5 s and 30 s. A longer interval or a shorter timeout changes the other of these
-     * two in proportion.
+     * Fills in {@code heartbeat-interval} and {@code node-timeout} for a new managed namespace, where they are absent
+     * or {@link #DEFAULT}.
+     *
+     * <p>A value that is set explicitly in the gateway's configuration is used first. The defaults are 5 s and 30 s. If
+     * only one of the two values is given, the other follows at a ratio of 1 to 6, but a derived interval is at most 5
+     * s and a derived timeout is at least 30 s.
      *
      * @param explicit the {@link GatewayConfig#explicitTimeouts}
      */
@@ -72,7 +75,10 @@ public record NamespaceSettings(Map<String, String> values) {
                 .map(Durations::parse);
     }
 
-    /** Returns these values with the changes in their place. Unlike {@link #merge}, it keeps {@link #DEFAULT}. */
+    /**
+     * Returns a copy in which the changes replace the current values. Unlike {@link #merge}, this method keeps
+     * {@link #DEFAULT} as a value.
+     */
     public NamespaceSettings withAll(NamespaceSettings changes) {
         Map<String, String> all = new HashMap<>(values);
         all.putAll(changes.values);
@@ -88,8 +94,11 @@ public record NamespaceSettings(Map<String, String> values) {
     }
 
     /**
-     * Applies changes. The result always has a bootstrap policy, because a gateway-wide change to it could destroy a
-     * cluster. It has both timeouts or neither, because the bounds of one depend on the other.
+     * Applies changes, and validates the result.
+     *
+     * <p>The result always has its own bootstrap policy, because following a later change of the gateway-wide policy
+     * could destroy the namespace's cluster. It has either both {@code heartbeat-interval} and {@code node-timeout} or
+     * neither, because the bounds of one depend on the other.
      *
      * @param defaults the gateway-wide settings
      * @throws IllegalArgumentException if a timeout is out of bounds; the message starts with its name
@@ -109,7 +118,7 @@ public record NamespaceSettings(Map<String, String> values) {
         return result.with(Setting.BOOTSTRAP_POLICY, all.get(Setting.BOOTSTRAP_POLICY));
     }
 
-    /** Returns the defaults with these values in their place. */
+    /** Returns a copy of {@code defaults} in which this namespace's own values replace the gateway-wide ones. */
     public Settings over(Settings defaults) {
         Settings all = defaults;
         for (Setting<?> setting : Setting.ofNamespaces()) {

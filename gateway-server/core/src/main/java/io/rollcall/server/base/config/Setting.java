@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the setting's value
  */
 public final class Setting<T> {
-    /** Ends the name of every setting that names a secret's file, and of no other. */
+    /** The suffix of every setting whose value is the path of a secret. No other setting may end with it. */
     static final String SECRET_SUFFIX = "-file";
 
     /**
@@ -731,8 +731,11 @@ public final class Setting<T> {
     }
 
     /**
-     * Converts an option's value to the syntax of the file. Legacy start scripts give durations in plain seconds. The
-     * audit log's retention needs a unit, because taking 90 days as 90 seconds would delete the log.
+     * Converts the value of a command-line option to the syntax of the configuration file.
+     *
+     * <p>Legacy start scripts give durations without a unit, so a plain number is taken as seconds. The exception is
+     * {@code audit-retention}, which always needs a unit: if an operator meant 90 days, reading "90" as seconds would
+     * delete the log.
      */
     String fromOption(String text) {
         boolean isSeconds = valueLabel.equals(DURATION) && !equals(AUDIT_RETENTION) && text.matches("[\\d.]+");
@@ -753,7 +756,7 @@ public final class Setting<T> {
         };
     }
 
-    /** Also accepts the names of Python's logging module, which legacy start scripts pass. */
+    /** Parses a log level. Also accepts the level names of Python's logging module, which legacy start scripts pass. */
     private static String logLevel(String text) {
         String level = text.toLowerCase(Locale.ROOT);
         return switch (level) {

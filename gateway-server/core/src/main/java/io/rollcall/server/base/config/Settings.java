@@ -63,7 +63,10 @@ public record Settings(Map<Setting<?>, Object> values) {
         return value instanceof Long size ? Sizes.format(size) : value.toString();
     }
 
-    /** Returns empty for the settings of a namespace that uses the gateway-wide timing. */
+    /**
+     * Returns the heartbeat interval and the node timeout, or empty if these are the settings of a namespace that uses
+     * the gateway-wide timing.
+     */
     public Optional<LeaseTiming> leaseTiming() {
         return !values.containsKey(Setting.NODE_TIMEOUT)
                 ? Optional.empty()

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * Parses byte sizes such as {@code 512B}, {@code 64KiB}, {@code 16MiB} and {@code 2GiB}. The suffixes {@code Ki},
- * {@code Mi} and {@code Gi} of Kubernetes mean the same. Decimal units are refused, because programs disagree on them.
+ * {@code Mi} and {@code Gi} of Kubernetes mean the same. Units such as {@code MB} are refused, because some programs
+ * read them as powers of 1000 and others as powers of 1024.
  */
 final class Sizes {
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,9})(B|[KMG]iB?)");
@@ -24,7 +25,7 @@ final class Sizes {
         return Long.parseLong(matcher.group(1)) * BYTES.getOrDefault(unit.endsWith("B") ? unit : unit + "B", 1L);
     }
 
-    /** Uses the largest unit that needs no fraction. */
+    /** Formats a size in the largest unit that gives a whole number. */
     static String format(long bytes) {
         return BYTES.entrySet().stream()
                 .filter(unit -> bytes > 0 && bytes % unit.getValue() == 0)

@@ -33,7 +33,7 @@ public enum Refusal {
     METHOD_UNKNOWN(Code.UNIMPLEMENTED),
     /** The caller may not make this request, for example on behalf of another node. */
     NOT_PERMITTED(Code.PERMISSION_DENIED),
-    /** The field that the message names has an invalid value. */
+    /** A field of the request has an invalid value. The error message names the field. */
     BAD_FIELD(Code.INVALID_ARGUMENT),
     /** The request is missing, is too large or cannot be parsed. */
     BAD_MESSAGE(Code.INVALID_ARGUMENT),
@@ -55,8 +55,8 @@ public enum Refusal {
     /** An ephemeral node requested a recovery. Enroll a new volume with a join token for a member's ID. */
     EPHEMERAL_NODE(Code.FAILED_PRECONDITION),
     /**
-     * The node's cluster has been replaced. A node that has never been ready discards its storage and starts over; any
-     * other node stops and keeps its storage.
+     * The cluster that the node belonged to has been replaced by a newer epoch. If the node has never been ready, it
+     * discards its storage and starts over. If it has been ready, it stops and keeps its storage.
      */
     EPOCH_ENDED(Code.FAILED_PRECONDITION),
     /**
@@ -66,8 +66,9 @@ public enum Refusal {
     /** A node reported ready before the bootstrap node did. Wait for that node, and then join. */
     BOOTSTRAP_PENDING(Code.FAILED_PRECONDITION),
     /**
-     * Named runs need the policy when-empty, and cannot share a namespace with members that have disks or lack the ready
-     * step. Change the policy, or use a separate namespace.
+     * A node named a run although the bootstrap policy is once or the cluster has disks. Or another run is active, and
+     * the node cannot wait for it because it has a disk or lacks the ready step. Set the policy to when-empty, or use a
+     * separate namespace.
      */
     RUN_CONFLICT(Code.FAILED_PRECONDITION),
     /** The namespace has reached quota-nodes. */

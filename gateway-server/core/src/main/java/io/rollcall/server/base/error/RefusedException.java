@@ -20,7 +20,8 @@ public final class RefusedException extends RuntimeException {
     private final transient @Nullable Diagnosis diagnosis;
 
     /**
-     * The specific cause of a refusal whose reason has several causes. It is audited, but not sent to the caller.
+     * The specific cause behind a general refusal, such as why a credential counts as revoked. It is written to the
+     * audit log, but not sent to the caller.
      *
      * @param cause the reason with which a new connection or token would be refused
      */
@@ -64,7 +65,10 @@ public final class RefusedException extends RuntimeException {
                 "this gateway has lost contact with etcd, and another gateway has newer state; use another gateway");
     }
 
-    /** The audit log records the same cause for a handshake with a certificate of such a namespace. */
+    /**
+     * The cause for a namespace that is no longer served. It has the same name as the reason for a failed handshake in
+     * an unknown namespace, so the audit log shows one cause for both.
+     */
     private enum Cause {
         NAMESPACE_UNKNOWN
     }

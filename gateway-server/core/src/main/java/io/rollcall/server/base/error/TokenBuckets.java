@@ -30,7 +30,10 @@ public final class TokenBuckets {
         return of(1, 1, interval, ticker);
     }
 
-    /** Counts from zero, because a ticker may overflow, and Bucket4j would then never refill the bucket again. */
+    /**
+     * A clock that starts at zero. A ticker can start at any value, so it may overflow, and Bucket4j would then never
+     * refill the bucket again.
+     */
     private record ElapsedTime(Ticker ticker, long origin) implements TimeMeter {
         @Override
         public long currentTimeNanos() {

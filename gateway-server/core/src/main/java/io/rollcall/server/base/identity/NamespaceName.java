@@ -20,7 +20,10 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
         checkArgument(!value.equals(GATEWAY), "'%s' is reserved for the gateway itself", GATEWAY);
     }
 
-    /** Returns whether a team can have this name, which precedes the first hyphen in its namespaces' names. */
+    /**
+     * Returns whether a team can have this name. The name cannot contain a hyphen, because the names of a team's
+     * namespaces consist of the team's name, a hyphen and a suffix.
+     */
     public static boolean isTeamName(String name) {
         return name.matches("[a-z0-9]{1,32}");
     }

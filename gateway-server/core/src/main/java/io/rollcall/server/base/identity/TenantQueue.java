@@ -9,11 +9,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A queue in which tenants take turns (I4). Each tenant's items keep their order, so if a namespace has at most one
- * item in the queue, a team's namespaces take turns too. Not thread-safe.
+ * A queue in which tenants take turns, so that one tenant's items cannot delay those of the others for long (I4). Not
+ * thread-safe.
+ *
+ * <p>The items of one tenant keep their order. If each namespace has at most one item in the queue, the namespaces of a
+ * team therefore take turns as well.
  */
 public final class TenantQueue<T> {
-    /** The tenant whose turn is next comes first. No queue is empty. */
+    /** The waiting items of each tenant that has any. The tenant whose turn is next comes first. */
     private final Map<Tenant, Deque<T>> queues = new LinkedHashMap<>();
 
     public void add(Tenant tenant, T item) {

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * result. This class only divides resources, and grants no access. Thread-safe; a lookup takes no lock.
  */
 public final class Tenants {
-    /** Includes deleted namespaces, because their connections and audit records outlast them. */
+    /**
+     * The tenants of namespaces, by name. Deleted namespaces stay in the map, because their connections and audit
+     * records remain for a while and must still be charged to a tenant.
+     */
     private final Map<String, Membership> memberships = new ConcurrentHashMap<>();
 
     private record Membership(Tenant tenant, boolean isDeleted) {}

@@ -22,8 +22,8 @@ import net.logstash.logback.mask.MaskingJsonGeneratorDecorator;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * Creates the encoder for {@code log-format: json}. JSON's escaping keeps an entry on one line, but a tool such as
- * {@code jq -r} reverses it. Values are therefore sanitized as in {@link LogLayout}.
+ * Creates the encoder for {@code log-format: json}. JSON escapes line breaks and control characters, but a tool such as
+ * {@code jq -r} restores them when it prints a value. Values are therefore sanitized as in {@link LogLayout}.
  */
 final class JsonLogEncoder {
     private static final String STACK_TRACE = "stack_trace";

@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
  * cannot control a terminal or pass for another entry.
  */
 public final class LogLayout extends PatternLayout {
-    /** The line break before a line that is not yet indented, unlike the frames of a stack trace. */
+    /**
+     * Matches a line break that is not followed by a tab. Lines that start with a tab, such as the frames of a stack
+     * trace, are already indented.
+     */
     private static final Pattern UNINDENTED_LINE = Pattern.compile("\\n(?!\\t)");
 
     @Override

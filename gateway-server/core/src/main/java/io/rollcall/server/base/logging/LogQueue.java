@@ -31,7 +31,7 @@ public final class LogQueue extends OutputStream {
     private final PrintStream out;
     private final BlockingQueue<byte[]> entries = new LinkedBlockingQueue<>();
 
-    /** The bytes that are neither queued nor being written. */
+    /** The free space in the queue, in bytes. An entry occupies space until it has been written. */
     private final Semaphore space = new Semaphore(MAX_BYTES);
 
     private final AtomicLong dropped = new AtomicLong();
@@ -50,7 +50,10 @@ public final class LogQueue extends OutputStream {
         SharedExecutors.daemon("log-writer").newThread(this::writeEntries).start();
     }
 
-    /** Logback writes each entry with one call. */
+    /**
+     * Queues one log entry, or drops it if the queue is full. Logback writes each entry with a single call, so an entry
+     * is never dropped in part.
+     */
     @Override
     public void write(byte[] bytes, int offset, int length) {
         if (space.tryAcquire(length)) {
