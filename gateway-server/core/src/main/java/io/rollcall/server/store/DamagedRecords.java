@@ -19,10 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps the store of records so that the gateway runs even if a record of one namespace is damaged. That namespace is
- * not served, because the record may have been a revocation (D3). A damaged record of past incidents restricts
- * nothing, and is deleted (H5). Damage to any other record stops the start, and raises an alarm at a gateway that is
- * already running. Thread-safe.
+ * Wraps the store of records, and decides what happens when a record cannot be read. Thread-safe.
+ *
+ * <ul>
+ *   <li>If the record belongs to a namespace, only that namespace stops being served. It cannot be served without the
+ *       record, which may have been a revocation (D3).
+ *   <li>If the record holds past incidents, it is deleted, because no access decision depends on it (H5).
+ *   <li>Any other damaged record prevents the gateway from starting. A gateway that is already running raises an alarm.
+ * </ul>
  */
 public final class DamagedRecords implements RecordStore {
     private static final Logger log = LoggerFactory.getLogger(DamagedRecords.class);
@@ -77,12 +81,18 @@ public final class DamagedRecords implements RecordStore {
                         + " a backup into a new, empty store with 'rollcall-gateway restore FILE'");
     }
 
-    /** A value that is also unreadable is reported again when its cache parses it. */
+    /**
+     * Forgets a damaged gateway-wide record once its value has changed. If the new value is also unreadable, the code
+     * that parses it reports the record again.
+     */
     private void forgetIfReplaced(Kind kind, String key, @Nullable String latest) {
         gatewayWide.computeIfPresent(new RecordId(kind, key), (id, damaged) -> damaged.equals(latest) ? damaged : null);
     }
 
-    /** If the deletion fails, the record's next writer finds the record again, which repeats this call. */
+    /**
+     * Deletes an unreadable record of past incidents. A failure is only logged, because the next attempt to write the
+     * record finds the damage again and repeats this call.
+     */
     private void discardHistory(Change removal) {
         String key = Printable.line(removal.key());
         log.warn("Deleting the {} record '{}', which cannot be read", removal.kind(), key);
@@ -99,7 +109,10 @@ public final class DamagedRecords implements RecordStore {
         problems().forEach(listener);
     }
 
-    /** Marks a namespace as damaged, which also covers a record that can be read but has unusable content. */
+    /**
+     * Marks a namespace as damaged. Callers also use this method for a record that can be parsed but has unusable
+     * content.
+     */
     public void report(NamespaceName namespace, String problem) {
         problems.putIfAbsent(namespace, problem);
     }
@@ -117,7 +130,10 @@ public final class DamagedRecords implements RecordStore {
         return problems.isEmpty();
     }
 
-    /** Deletes a namespace's damaged records of the given kinds, unless they have changed. It stays affected. */
+    /**
+     * Deletes a namespace's damaged records of the given kinds, except those that have been written again. The
+     * namespace remains marked as damaged.
+     */
     public void discard(NamespaceName namespace, Set<Kind> kinds) throws IOException {
         for (Change removal : removals.getOrDefault(namespace, Map.of()).values()) {
             if (kinds.contains(removal.kind())) {

@@ -159,8 +159,8 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Returns a value that identifies a locked directory until the machine reboots, or an empty string on systems other
-     * than Linux. The value consists of the kernel's boot id and the lock file's device and inode. A copy therefore has
-     * another value, even under the same path on a clone of the machine's disk.
+     * than Linux. The value consists of the kernel's boot id and the lock file's device and inode. A copy of the
+     * directory therefore has a different value, even under the same path on a clone of the machine's disk.
      */
     public static String fingerprint(Path path) throws IOException {
         // Do not open the lock file, because closing any of its descriptors would release the lock.

@@ -11,7 +11,11 @@ public record RawRecord(String kind, String key, String json) {
         return kind.equals(expected.name());
     }
 
-    /** Matches the text, so that a damaged record cannot fail a backup. Quotes within JSON strings are escaped. */
+    /**
+     * Returns whether this is the record of a managed namespace. The JSON is searched instead of parsed, so that a
+     * damaged record cannot make a backup fail. The pattern cannot match inside a JSON string, where quotes are
+     * escaped.
+     */
     public boolean isManagedNamespace() {
         return hasKind(RecordStore.Kind.NAMESPACE) && json.contains("\"issued\":{");
     }
@@ -22,7 +26,10 @@ public record RawRecord(String kind, String key, String json) {
                 && json.contains("\"reason\":\"" + RestoreRecord.REVOCATION_REASON + "\"");
     }
 
-    /** Turns an imported namespace into an ordinary one, because no file defines a gateway cluster's namespaces. */
+    /**
+     * Returns this record in the form in which a gateway cluster stores it. A gateway cluster has no namespaces in its
+     * configuration files, so a namespace that was imported from a file is marked as created through the API.
+     */
     public RawRecord forGatewayCluster() {
         return hasKind(RecordStore.Kind.NAMESPACE)
                 ? new RawRecord(kind, key, json.replace("\"source\":\"FILE\"", "\"source\":\"API\""))

@@ -1,4 +1,7 @@
-/** Storage engines for the registry, which implement {@link io.rollcall.server.registry.RegistryStore}. */
+/**
+ * Everything that a gateway stores: the registry, the records, the audit log and backups. The storage engines implement
+ * {@link io.rollcall.server.registry.RegistryStore} and {@link io.rollcall.server.store.records.RecordStore}.
+ */
 @NullMarked
 package io.rollcall.server.store;
 

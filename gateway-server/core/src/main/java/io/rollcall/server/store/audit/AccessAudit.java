@@ -39,8 +39,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
 
     /**
-     * Limits the refusals that repeat for as long as a gateway is cut off from etcd. That gateway refuses the callers
-     * of all namespaces once it is behind, and its peers refuse its pings once its etcd lease has expired.
+     * Limits the records of refusals that repeat for as long as a gateway is cut off from etcd. There are two kinds.
+     * The isolated gateway refuses the callers of all namespaces once it has missed a change, and the other gateways
+     * refuse its pings once its etcd lease has expired.
      */
     private static final AuditRateLimiter.Budget OUTAGE_BUDGET =
             new AuditRateLimiter.Budget(10, 1.0 / 60, Duration.ofMinutes(1));
@@ -57,8 +58,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
             Refusal.METHOD_UNKNOWN);
 
     /**
-     * The handshake failures that are reported only for a certificate that a CA of the claimed namespace has signed.
-     * The namespace's users may see these failures. The namespace in any other refused certificate may be forged.
+     * The handshake failures that can occur only if a CA of the named namespace has signed the certificate. The
+     * namespace's users may see these failures. With any other failure, the certificate may be forged, so the namespace
+     * that it names cannot be trusted.
      */
     private static final Set<HandshakeFailure.Reason> SIGNED_CERTIFICATE_REASONS = EnumSet.of(
             HandshakeFailure.Reason.CERTIFICATE_EXPIRED,
@@ -177,7 +179,8 @@ final class AccessAudit implements IdentityListener, RefusalListener {
                     new LastRefusal(
                             Stage.CERTIFICATE,
                             failure.reason(),
-                            // An unknown client chooses the text of its certificate, and may belong to another tenant.
+                            // Hide the details of an unverified certificate. Its client chooses their text, and may
+                            // belong to another tenant.
                             isSigned ? failure.detail() : "the gateway refused a certificate that names this node",
                             isSigned ? Evidence.SIGNED : Evidence.CLAIMED,
                             isSigned ? failure.address() : "",
@@ -209,11 +212,13 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     void refused(CallIdentity caller, String method, RefusedException refusal) {
         Refusal reason = refusal.refusal();
         counter(reason).increment();
-        // SESSION_ENDED is only the consequence of a removal or of missed heartbeats.
+        // Remember why a registration was refused. SESSION_ENDED is left out, because it explains nothing: it only
+        // follows from a removal or from missed heartbeats.
         if (method.endsWith("/RegisterNode") && reason != Refusal.SESSION_ENDED) {
             remember(caller, refusal);
         }
-        // A caller on the peer port has no namespace.
+        // NOT_PERMITTED without a namespace comes from the peer port, which refuses a gateway whose etcd lease has
+        // expired.
         boolean isOutage =
                 reason == Refusal.GATEWAY_BEHIND || (reason == Refusal.NOT_PERMITTED && caller.namespace() == null);
         boolean isWithinBudget = isOutage

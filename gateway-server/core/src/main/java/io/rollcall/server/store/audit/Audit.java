@@ -139,7 +139,10 @@ public final class Audit implements AutoCloseable {
                 .with("process", ProcessHandle.current().pid()));
     }
 
-    /** Starts to delete old records. Call this once, when the {@link Tenants} are known, because they set the shares. */
+    /**
+     * Starts to delete old records. Call this method once, after the {@link Tenants} have been loaded, because each
+     * tenant's share of the log depends on which namespaces it has.
+     */
     public void startRetention() {
         repeat(maintenance, RETENTION_PERIOD, () -> maintain(retention::enforce));
     }
@@ -240,7 +243,10 @@ public final class Audit implements AutoCloseable {
         return trail.isWritable();
     }
 
-    /** Logs the pending summaries now, so that none of them is dated after a namespace's deletion. Never blocks. */
+    /**
+     * Logs the pending summaries of rate-limited events now. Call this method when a namespace is deleted, so that none
+     * of its summaries is dated after the deletion. Never blocks.
+     */
     public void flushSummaries() {
         trail.enqueueGuaranteed(limiter.drainAll());
     }

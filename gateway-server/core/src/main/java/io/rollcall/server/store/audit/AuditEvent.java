@@ -113,7 +113,10 @@ public final class AuditEvent {
         CONFIGURATION,
         CONSOLE,
         ACTION,
-        /** Changes to accounts and API tokens, which a search must find even after a flood of other actions. */
+        /**
+         * Changes to accounts and API tokens. They have their own category, so that a search finds them even after a
+         * flood of other actions.
+         */
         ACCOUNT,
         GATEWAY
     }
@@ -134,7 +137,10 @@ public final class AuditEvent {
                 : inChain(namespace.value()).showTo(namespace).with("namespace", namespace.value());
     }
 
-    /** Assigns the event to the chain of account changes, from which no tenant can displace it. */
+    /**
+     * Assigns the event to the chain of account changes. Tenants cannot add to that chain, so their events cannot push
+     * this one out of the log.
+     */
     public AuditEvent inAccounts() {
         return inChain(Chain.ACCOUNTS);
     }
@@ -201,13 +207,14 @@ public final class AuditEvent {
         return visibleTo == null ? GATEWAY_SCOPE : visibleTo.value();
     }
 
-    /** Returns empty if the Events page does not list the event. */
+    /** Returns the category under which the Events page lists the event, or empty if the page does not list it. */
     Optional<Category> category() {
         return Optional.ofNullable(
                 switch (kind) {
                     case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
                     case CONNECTION, TOKEN -> isPermitted() ? Category.ACCESS : Category.REFUSAL;
-                    // A restart writes these for every namespace, so they must not be among the default events.
+                    // A restart writes these events for every namespace. The Events page hides this category by
+                    // default, so they do not bury other events.
                     case NAMESPACE_OPENED, NAMESPACE_CLOSED -> Category.ACCESS;
                     case ENROLLMENT, IDENTITY_FORGOTTEN -> isPermitted() ? Category.ENROLLMENT : Category.REFUSAL;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
@@ -231,7 +238,11 @@ public final class AuditEvent {
                 });
     }
 
-    /** The reason FAILED corrects the record of a permitted request, so both records must be listed together. */
+    /**
+     * Returns whether the request was permitted. If a permitted request fails later, a second record with the reason
+     * FAILED corrects the first one. That record also counts as permitted, so that the two are listed in the same
+     * category.
+     */
     private boolean isPermitted() {
         return !fields.containsKey("reason") || "FAILED".equals(fields.get("reason"));
     }

@@ -85,7 +85,10 @@ public final class AuditRateLimiter {
         return tryAcquire(kind, namespace, reason, "", budget);
     }
 
-    /** Like the method above, but with a separate bucket for the given caller, who must have been authenticated. */
+    /**
+     * Like {@link #tryAcquire(Kind, NamespaceName, String, Budget)}, but with a separate bucket for the given caller.
+     * The caller must have been authenticated, so that the number of buckets stays bounded.
+     */
     public boolean tryAcquire(
             Kind kind, @Nullable NamespaceName namespace, String reason, String caller, Budget budget) {
         long now = ticker.read();
@@ -126,7 +129,8 @@ public final class AuditRateLimiter {
                     summaries.add(summary(key, limit.suppressed));
                     limit.suppressed = 0;
                 }
-                // A full bucket is the same as a new one, and its namespace or user may no longer exist.
+                // Drop a full bucket, because its namespace or user may no longer exist. Nothing is lost, because a new
+                // bucket also starts full.
                 if (limit.suppressed == 0 && limit.bucket.getAvailableTokens() >= limit.burst) {
                     limit.isDropped = true;
                     limits.remove(key, limit);
@@ -139,7 +143,8 @@ public final class AuditRateLimiter {
 
     private AuditEvent summary(Key key, long suppressed) {
         AuditEvent summary = AuditEvent.of(clock.instant(), Kind.SUMMARY);
-        // Anyone can name a namespace in a certificate, and must not be able to displace that namespace's records.
+        // Anyone can present a certificate that names a namespace. Summaries of refused certificates are therefore
+        // shown to that namespace but stored outside its chain, where they cannot push out its records.
         return (key.kind == Kind.CERTIFICATE_REFUSED ? summary.showTo(key.namespace) : summary.in(key.namespace))
                 .with("caller", key.caller)
                 .with("summarized_event", key.kind.logName())

@@ -43,7 +43,10 @@ public final class AuditReader implements AutoCloseable {
               FROM found WHERE name IS NOT NULL
             ) SELECT name FROM found WHERE name IS NOT NULL""";
 
-    /** SQLite reads each scope's part of the index only until its entries are too old to be in the result. */
+    /**
+     * Selects one page of the records that the Events page lists. SQLite stops reading a scope's part of the index as
+     * soon as the entries are too old to be in the result.
+     */
     static final String SELECT_LISTED = "SELECT id, seq, text, scope, category, number FROM audit_record WHERE id IN"
             + " (SELECT id FROM audit_record WHERE " + IN_SCOPES
             + " AND number > ? AND number <= ? AND (number < ? OR scope < ?)"
@@ -51,7 +54,10 @@ public final class AuditReader implements AutoCloseable {
 
     static final String SELECT_OLDEST = "SELECT min(number) FROM audit_record WHERE " + IN_SCOPES + " AND number > ?";
 
-    /** Subtracts the pages of all other tables from the pages in use, which avoids reading the audit tables. */
+    /**
+     * Computes the size of the audit tables by subtracting all other tables from the pages in use. This avoids reading
+     * the audit tables, which can be large.
+     */
     private static final String SELECT_DISK_BYTES = """
             SELECT (page_count - freelist_count) * page_size - (
               SELECT total((SELECT pgsize FROM dbstat WHERE name = other.name AND aggregate = TRUE))

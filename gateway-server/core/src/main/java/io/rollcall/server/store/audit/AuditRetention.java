@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * {@link AuditShares} determine which chains lose records to the size limit.
  *
  * <p>Records are deleted in small transactions, so the registry's writer never waits long. Each transaction appends a
- * {@code records-deleted} record to the same chain, which is the only excuse for a gap that the verifier accepts.
+ * {@code records-deleted} record to the same chain. The verifier reports missing records as damage unless a record of
+ * this kind accounts for them.
  *
  * <p>Used by the thread that writes the {@link Checkpoints}.
  */
@@ -41,7 +42,7 @@ final class AuditRetention {
     /** The largest ratio of disk space to record length. SQLite merges pages that are less than a third full. */
     private static final double MAX_OVERHEAD = 4;
 
-    /** Once the log is full, a twentieth of it is deleted, but no more than this. */
+    /** When the log is full, a twentieth of it is deleted to make room for new records, but at most this many bytes. */
     private static final long MAX_HEADROOM_BYTES = 1 << 20;
 
     /** The fraction of the size limit above which an alarm is raised for each chain that exceeds its share. */
@@ -58,7 +59,10 @@ final class AuditRetention {
     private Instant measuredAt = Instant.EPOCH;
     private double overhead = 1;
 
-    /** The last record's id when the log was far below its limit. Until that changes, no chain needs to be read. */
+    /**
+     * The ID of the last record at a check that found the log far below its size limit, or -1. Until another record is
+     * added, the size does not need to be checked again.
+     */
     private long settledId = -1;
 
     private volatile boolean isStopped;
@@ -125,7 +129,10 @@ final class AuditRetention {
         return (long) (settings.maxBytes() / overhead);
     }
 
-    /** May need several passes over the chains, because each deletion adds a record. */
+    /**
+     * Deletes records until their total length is at most {@code target}. Each deletion adds a record of its own, so
+     * this may have to go through the chains several times.
+     */
     private void shrinkTo(long target) throws IOException {
         for (boolean hasDeleted = true; hasDeleted; ) {
             hasDeleted = false;
@@ -143,7 +150,8 @@ final class AuditRetention {
     private long deleteOldest(Chain chain, String reason, @Nullable Instant before, long wantedBytes)
             throws IOException {
         long freed = 0;
-        // Every deleted name leaves an emptied chain, so these must not cost a query each.
+        // Every deleted namespace eventually leaves an emptied chain behind. There can be many of them, so skip them
+        // without querying the database.
         Optional<Chain> remaining = chain.isEmptied() ? Optional.empty() : Optional.of(chain);
         while (remaining.isPresent() && freed < wantedBytes) {
             remaining = deleteBatch(remaining.get(), reason, before, wantedBytes - freed);
@@ -191,7 +199,8 @@ final class AuditRetention {
                     chain.name(),
                     "some of the records " + (chain.deletedSeq() + 1) + " to " + last.seq() + " of chain "
                             + chain.name() + " were missing or modified when retention deleted them");
-            // Records that were deleted by hand would otherwise count toward the chain's share permanently.
+            // If someone deleted records by hand, the chain's stored size still includes them. Subtract them now, or
+            // they would count toward the chain's share permanently.
             bytes += reader.overstatedBytes(chain.name());
         }
         AuditEvent deletion = AuditEvent.of(clock.instant(), Kind.RECORDS_DELETED)
@@ -228,7 +237,10 @@ final class AuditRetention {
                 row.seq(), AuditRecord.parse(row.text()).map(AuditRecord::hash).orElse(ChainHead.NONE.hash()));
     }
 
-    /** The alarm omits the size of a share, from which a tenant could compute the number of namespaces (I1). */
+    /**
+     * Raises an alarm for each chain that exceeds its share, and clears the other alarms of this type. The text omits
+     * the size of a share, because a tenant could compute the number of namespaces from it (I1).
+     */
     private void updateAlarms(List<Excess> overShare) {
         Set<Subject> current = new HashSet<>();
         for (Excess excess : overShare) {

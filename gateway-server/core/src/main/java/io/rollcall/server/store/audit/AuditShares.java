@@ -12,12 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Divides the audit log's space equally among the tenants, and a team's share equally among its namespaces (I4). All
- * deleted namespaces of a team count as one, so that throwaway clusters do not displace the records of lasting ones.
- * For the same reason, all deleted namespaces without a team count as one tenant.
+ * Divides the audit log's space equally among the tenants, and a team's share equally among its namespaces (I4).
  *
- * <p>Each may also use space that others leave unused. A chain loses no records while it, or its team, is within its
- * share.
+ * <p>Deleted namespaces keep their records. If each of them had a share, many short-lived namespaces would push out the
+ * records of long-lived ones. All deleted namespaces of a team therefore count as one namespace, and all deleted
+ * namespaces without a team count as one tenant.
+ *
+ * <p>Tenants and namespaces may also use space that others leave unused. A chain loses no records to the size limit
+ * while it, or its team, is within its share.
  */
 final class AuditShares {
     /** Checkpoints grow with the number of chains, so their share is this fixed fraction of the size limit. */
@@ -28,8 +30,10 @@ final class AuditShares {
     private final Tenants tenants;
 
     /**
-     * The number of bytes that a chain may lose. It is 0 if larger chains already cover the excess of its team.
+     * A chain that exceeds its share.
      *
+     * @param bytes the amount that may be deleted from the chain. It is 0 if deleting from the team's larger chains is
+     *     enough to bring the team within its share.
      * @param isDeleted whether the chain is that of a deleted namespace
      */
     record Excess(Chain chain, long bytes, boolean isDeleted) {}
@@ -69,8 +73,11 @@ final class AuditShares {
     }
 
     /**
-     * Splits a group by a key of the chains' names, and returns the parts above an equal share, the largest first.
-     * Together, they may lose no more than the group's excess.
+     * Splits a group of chains into parts with equal shares, and returns the parts that exceed their share, largest
+     * first. The excess of each part is capped, so that the parts together lose no more than the excess of the whole
+     * group.
+     *
+     * @param key maps a chain's name to the part that the chain belongs to
      */
     private static Stream<Group> divide(Group whole, Function<String, Object> key) {
         Map<Object, List<Chain>> parts =

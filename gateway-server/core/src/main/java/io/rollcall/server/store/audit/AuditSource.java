@@ -59,7 +59,10 @@ public record AuditSource(Path path) {
         }
     }
 
-    /** Returns whether the directory's last gateway kept its log outside the registry, as all stores but SQLite do. */
+    /**
+     * Returns whether the gateway that last used the directory kept its audit log in a separate database. Gateways do
+     * that with every store except SQLite.
+     */
     public static boolean isSeparateIn(Path dataDir) throws IOException {
         return HeadFile.read(dataDir)
                 .filter(head -> head.database().equals(AuditDatabase.FILE))
@@ -78,8 +81,8 @@ public record AuditSource(Path path) {
     }
 
     /**
-     * Writes the original text of the matching records, in order. Text that is not a valid record matches every filter
-     * except a namespace, so that an export does not hide damage.
+     * Writes the original text of the matching records, in order. Text that is not a valid record has no known time or
+     * chain. It is exported whenever all chains are, so that the export does not hide damage.
      *
      * @param chain the namespace or other chain to export, or empty for all
      * @param start the time of the oldest records to export

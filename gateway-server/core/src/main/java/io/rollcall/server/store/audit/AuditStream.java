@@ -39,8 +39,8 @@ final class AuditStream implements AutoCloseable {
     private volatile long position;
 
     /**
-     * Must be called before the startup is recorded, because a stream without a saved position begins after the log's
-     * current end.
+     * Creates the stream. Call this constructor before the gateway's startup is recorded. If there is no saved
+     * position, the stream begins at the log's current end, and would miss an earlier startup record.
      *
      * @param closeTimeout how long {@link #close} waits for the remaining records to be copied
      */

@@ -64,7 +64,10 @@ public final class AuditTrail {
     private final LongAdder lost = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
-    /** The lock is fair, so that the registry's writer waits for at most one transaction of a long flush. */
+    /**
+     * Serializes the transactions. The lock is fair, so that during a long flush the registry's writer waits for at
+     * most one transaction.
+     */
     private final Lock lock = new ReentrantLock(true);
 
     /** Events that were taken from the queues, but are not in the log yet. The next write starts with these events. */
@@ -78,10 +81,16 @@ public final class AuditTrail {
     /** The records of the last {@link #recordUnconfirmed} call. */
     private IdRange lastChanges = IdRange.NONE;
 
-    /** Equal to {@link #lastChanges} until their commit has completed, and empty afterward. */
+    /**
+     * The records whose changes have not been committed yet. Equal to {@link #lastChanges} until the commit has
+     * completed, and empty afterward.
+     */
     private volatile IdRange unconfirmed = IdRange.NONE;
 
-    /** The records of the last changes that failed to commit, and whether the table still lists these records. */
+    /**
+     * The records of the last changes that failed to commit. {@code isRetractedListed} is true until the next write has
+     * removed them from the Events page.
+     */
     private volatile IdRange retracted = IdRange.NONE;
 
     private boolean isRetractedListed;

@@ -23,7 +23,10 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
     /** The chain of checkpoints, each of which lists the heads of all other chains. */
     static final String CHECKPOINTS = "_checkpoints";
 
-    /** Followed by a team's ID, this names the chain of its users' actions that belong to no namespace. */
+    /**
+     * The name prefix of a team's chain, which the team's ID follows. That chain records the actions of the team's
+     * users that concern no namespace.
+     */
     static final String TEAM_PREFIX = "_team-";
 
     /** The chain of all other records that belong to no namespace. */

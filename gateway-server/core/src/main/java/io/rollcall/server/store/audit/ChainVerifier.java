@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * and each checkpoint must list the heads that the chains have at that point.
  *
  * <p>Records may be missing only if a {@code records-deleted} record of their chain covers them. That record comes
- * later, so gaps are judged at the end. A gap may also appear in the middle of a chain, if a running gateway deletes
- * records while they are being read.
+ * after the gap, so gaps are checked only once all records have been read. A gap may also appear in the middle of a
+ * chain, if a running gateway deletes records while they are being read.
  *
  * <p>The hash chains by themselves cannot reveal that the latest records were removed, or that all records after some
  * point were rewritten with recomputed hashes. To detect these attacks, pass the head of a checkpoint that was saved
@@ -62,7 +62,10 @@ final class ChainVerifier {
         /** A warning about the latest damage that the gateway has recorded in this chain. */
         private @Nullable String warning;
 
-        /** The latest gap, from the number of its first record to the head that follows from its last record. */
+        /**
+         * The chain's latest gap. {@code missingFrom} is the number of the first missing record, and {@code missingTo}
+         * is the number and hash of the last one.
+         */
         private long missingFrom;
 
         private ChainHead missingTo = ChainHead.NONE;
@@ -113,7 +116,10 @@ final class ChainVerifier {
         }
     }
 
-    /** Checks that a chain has the head that {@code witness} states, or notes the gap up to that head. */
+    /**
+     * Checks that a chain has the head that the record {@code witness} states. If the chain has not reached that head,
+     * the records up to it are noted as a gap.
+     */
     private ChainState advance(String name, ChainHead expected, AuditRecord witness) {
         boolean isStartOfTail = isTail && !chains.containsKey(name);
         ChainState chain = chains.computeIfAbsent(name, absent -> new ChainState());
@@ -127,7 +133,8 @@ final class ChainVerifier {
                 chain.missingFrom = chain.head.seq() + 1;
             }
             chain.missingTo = expected;
-            // A forged deletion could leave the oldest records in place, so that the chain seems to be complete.
+            // Report the chain as starting after the gap. An attacker could forge a deletion but leave the oldest
+            // records in place, and the chain would then appear to be complete.
             chain.first = null;
             chain.records = 0;
         }
@@ -139,7 +146,8 @@ final class ChainVerifier {
         JsonNode fields = record.json();
         long first = fields.path("first_seq").asLong();
         long last = fields.path("last_seq").asLong();
-        // A gap after the previous deletion's record may have contained the records of further deletions.
+        // Each deletion must begin where the previous one ended. This cannot be checked if there is a gap after the
+        // previous deletion's record, because the records of further deletions may have been in that gap.
         boolean skipsRecords = chain.missingTo.seq() < chain.lastDeletionSeq && first != chain.deletedTo.seq() + 1;
         if (skipsRecords || last >= record.seq()) {
             fail(record + " states a deletion that does not continue the chain's earlier deletions");

@@ -106,7 +106,8 @@ final class Checkpoints {
      */
     private Map<String, String> checkHeads() throws IOException {
         Map<String, Chain> chains = reader.chains();
-        // A set, because an idle chain's head is the same as in the checkpoint.
+        // Use a set to avoid checking a head twice. A chain without new records still has the head that the checkpoint
+        // lists.
         Set<Map.Entry<String, ChainHead>> expected = new LinkedHashSet<>(List.of(Map.entry(Chain.CHECKPOINTS, head)));
         Optional<AuditRecord> checkpoint = reader.find(Chain.CHECKPOINTS, head);
         if (checkpoint.isPresent()) {
@@ -133,7 +134,10 @@ final class Checkpoints {
         return problems;
     }
 
-    /** Verifies the last batch of records, but not those before a report of damage, which was already raised. */
+    /**
+     * Verifies the newest records, and returns the first fault. Records that precede a {@code chain-broken} record are
+     * skipped, because their damage has already been reported.
+     */
     private Optional<String> checkLastRecords() throws IOException {
         Deque<String> texts = new ArrayDeque<>();
         for (AuditReader.Row row : reader.newest()) {

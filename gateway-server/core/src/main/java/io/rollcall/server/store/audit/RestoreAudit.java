@@ -11,7 +11,10 @@ import java.util.List;
 public final class RestoreAudit {
     private RestoreAudit() {}
 
-    /** Returns the event. A restore replaces the accounts, so it belongs to their chain, which no client can flood. */
+    /**
+     * Returns the event that records a restore. A restore replaces the accounts, so the event goes into the chain of
+     * account changes, from which no client can push it out.
+     */
     public static AuditEvent event(RestoreRecord restore, List<RawRecord> records, Instant now) {
         long revoked = records.stream().filter(RawRecord::isRevokedByRestore).count();
         return AuditEvent.of(now, Kind.RESTORED)

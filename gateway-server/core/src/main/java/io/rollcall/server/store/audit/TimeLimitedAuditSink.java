@@ -17,12 +17,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Turns a hanging disk into a failing one, by writing on another thread and limiting the wait. In a gateway cluster,
- * the registry's writer thread must not stay blocked, because that thread also hands over slots and applies the commits
- * of other gateways.
+ * Writes to the audit log on another thread, and waits only for a limited time, so that a hanging disk causes an error
+ * instead of blocking the caller. In a gateway cluster, the registry's writer thread must not stay blocked, because
+ * that thread also hands over slots and applies the commits of other gateways.
  *
- * <p>A write that has timed out cannot be canceled. Until it completes, further writes fail immediately. If it records
- * changes, they are then retracted, because they were never committed. Used only by the registry's writer thread.
+ * <p>A write that has timed out cannot be canceled. Until it completes, further writes fail immediately. If that write
+ * records registry changes, it is followed by a retraction, because the changes were never committed.
+ *
+ * <p>Used only by the registry's writer thread.
  */
 public final class TimeLimitedAuditSink implements AuditSink {
     private final AuditSink delegate;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class BackupArchive {
-    /** Unreleased builds wrote lower formats, or only an SQLite database. */
+    /** The version of the archive's format. Lower versions were written only by unreleased builds, and are refused. */
     private static final int FORMAT = 12;
 
     private static final String MANIFEST = "backup.json";

@@ -17,8 +17,11 @@ import java.util.stream.Stream;
 
 /**
  * Names and prunes the scheduled backups of one registry, such as {@code backup-2030-01-02T030405Z-REGISTRY.zip}. The
- * names sort by time. They include the registry's id, so that a gateway that has lost its data and started empty does
- * not delete the backups from which it must be restored.
+ * names sort by time.
+ *
+ * <p>A gateway that has lost its data starts with an empty registry, which has a new ID. Each name includes the
+ * registry's ID, so that the backups of the empty registry never replace the ones from which the gateway must be
+ * restored.
  */
 public record BackupDirectory(Path path, String registryId) {
     private static final DateTimeFormatter TIME =
@@ -28,7 +31,10 @@ public record BackupDirectory(Path path, String registryId) {
         return path.resolve("backup-" + TIME.format(time) + "-" + registryId + ".zip");
     }
 
-    /** Renames a damaged backup, so that it never takes the place of an undamaged one. Returns its new path. */
+    /**
+     * Renames a damaged backup, and returns its new path. Under the new name, {@link #prune} does not count it among
+     * the backups to keep.
+     */
     public Path setAside(Path backup) throws IOException {
         Path renamed = path.resolve(backup.getFileName() + ".damaged");
         DurableFiles.replace(backup, renamed);
@@ -52,7 +58,7 @@ public record BackupDirectory(Path path, String registryId) {
         return obsolete;
     }
 
-    /** Returns the files newest first. */
+    /** Returns this registry's files that have the suffix and are older than {@code latest}, newest first. */
     private List<Path> filesBefore(Path latest, String suffix) throws IOException {
         Pattern name = Pattern.compile("backup-\\d{4}-\\d\\d-\\d\\dT\\d{6}Z-" + Pattern.quote(registryId + suffix));
         try (Stream<Path> files = Files.list(path)) {

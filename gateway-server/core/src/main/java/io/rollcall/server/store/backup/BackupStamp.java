@@ -17,7 +17,10 @@ import java.util.Optional;
  * the gateway reports it. It is not in the store, because a backup only reads the store. Thread-safe.
  */
 public record BackupStamp(Path dataDir) {
-    /** The time of a stamp that cannot be read. It counts as old, because a missing stamp would end the alerts. */
+    /**
+     * The time that is reported if the file cannot be read. It is far in the past, so the alert about old backups
+     * fires. Treating the file as missing would silence that alert.
+     */
     public static final Instant UNREADABLE = Instant.EPOCH;
 
     private Path file() {

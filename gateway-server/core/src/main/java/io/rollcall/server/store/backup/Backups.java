@@ -32,8 +32,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Backs up and restores a gateway's store. A backup has every kind of record that is not excluded, so a new kind needs
- * no change here. A backup and a restore each return a report for the operator. Not thread-safe.
+ * Backs up and restores a gateway's store. Both operations return a report for the operator. Not thread-safe.
+ *
+ * <p>A backup contains all kinds of records except those in {@link #EXCLUDED}, so a new kind of record needs no change
+ * here.
  */
 public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom random) implements Closeable {
     private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY, Kind.RESTORE);
@@ -67,7 +69,8 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     }
 
     /**
-     * A backup that was read back as a restore would read it. Its records have not been parsed.
+     * A backup that was written, and then verified by reading it as a restore would. The JSON of its records has not
+     * been parsed.
      *
      * @param time the time at which the store was read
      */
@@ -163,8 +166,11 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     }
 
     /**
-     * A gateway without a time stamp raises no alert about old backups, so nobody would notice that a new host has no
-     * backup job. Returns a warning for the report, or an empty string.
+     * Records the restored backup's time as that of the last backup, unless the data directory already has a
+     * {@link BackupStamp}. A gateway without a stamp raises no alert about old backups, so nobody would notice if the
+     * new host had no backup job.
+     *
+     * @return a warning for the report if the stamp cannot be written, or else an empty string
      */
     private String resumeAlerts(Instant backupTime) {
         BackupStamp stamp = new BackupStamp(dataDir);

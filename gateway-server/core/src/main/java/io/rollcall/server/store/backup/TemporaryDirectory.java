@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A directory that only its owner can access, for a copy of the registry. SQLite can read and write only files. */
+/**
+ * A temporary directory for the database of a backup, which only its owner can access. The directory is needed because
+ * SQLite works only with files, not with streams.
+ */
 final class TemporaryDirectory implements AutoCloseable {
     private final Path path;
 

@@ -21,7 +21,7 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
         MemberListResponse send(MemberAddress address) throws EtcdException;
     }
 
-    /** The share of the addresses that are known to belong to the cluster that has responded. */
+    /** How many of the configured addresses are known to belong to the etcd cluster that has responded. */
     enum Support {
         MINORITY,
         HALF,
@@ -68,7 +68,10 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
         }
     }
 
-    /** An address supports the cluster if it has responded, or if the cluster lists it as a member. */
+    /**
+     * Returns how many of the addresses belong to the cluster that has responded. An address counts if it has responded
+     * itself, or if the cluster lists it as a member.
+     */
     Support support() {
         Set<String> listed = responses.values().stream()
                 .flatMap(response -> response.getMembersList().stream())
@@ -84,7 +87,8 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
                     || (siblings.isEmpty() && listed.contains(silent.endpoint().toString()))) {
                 margin++;
             } else if (siblings.isEmpty() || siblings.stream().anyMatch(other -> hasSameIpVersion(other, silent))) {
-                // Otherwise, the name works over the other IP version, as is common for "localhost".
+                // The address counts against the cluster, unless its host name has responded only over the other IP
+                // version. That is common for "localhost".
                 margin--;
             }
         }
@@ -96,7 +100,7 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
                 == second.socket().getAddress().getAddress().length;
     }
 
-    /** Returns the error for a cluster that has too little support. */
+    /** Returns the error for the case that too few addresses are known to belong to the cluster that has responded. */
     EtcdException unconfirmed() {
         return failures.values().stream()
                 .max(Comparator.comparing(EtcdException::isTemporary))
@@ -113,7 +117,7 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
                 .collect(Collectors.joining("; "));
     }
 
-    /** Prints the ids in hexadecimal, as etcd's log does. */
+    /** Describes which cluster each address belongs to. The IDs are in hexadecimal, as in etcd's log. */
     static String describe(Map<MemberAddress, Long> clusterIds) {
         return clusterIds.entrySet().stream()
                 .map(entry -> entry.getKey() + " is in cluster " + Long.toHexString(entry.getValue()))

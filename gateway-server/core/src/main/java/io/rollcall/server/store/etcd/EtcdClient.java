@@ -55,7 +55,8 @@ public final class EtcdClient implements Etcd {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
-    // The sum of the next two times is less than CALL_TIMEOUT, so that the survey completes before a failover.
+    // If a probe takes longer than SLOW_PROBE, all members are surveyed. The sum of these two times is less than
+    // CALL_TIMEOUT, so the survey's result is available when the probe times out and a failover must choose a member.
     private static final Duration SLOW_PROBE = Duration.ofMillis(500);
     private static final Duration QUICK_SURVEY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(30);
@@ -94,9 +95,12 @@ public final class EtcdClient implements Etcd {
     }
 
     /**
-     * Creates a client after checking that the endpoints belong to one etcd cluster. If some are down, those that
-     * respond could all be strays, so most endpoints must respond or be in the cluster's member list. Half of them are
-     * enough if the cluster already has a registry. Writes nothing, and blocks for a few seconds if a member hangs.
+     * Creates a client after checking that the endpoints belong to one etcd cluster. Writes nothing, and blocks for a
+     * few seconds if a member hangs.
+     *
+     * <p>If some endpoints are down, those that respond could all belong to the wrong cluster. A majority of the
+     * endpoints must therefore respond or appear in the cluster's member list. Half of them are enough if the cluster
+     * already has a registry.
      *
      * @throws EtcdException if too few endpoints respond
      * @throws IOException if the endpoints belong to different clusters
@@ -133,7 +137,10 @@ public final class EtcdClient implements Etcd {
         }
     }
 
-    /** Contacts every address, to find strays and the members that are suitable for a failover. */
+    /**
+     * Contacts every address, to find those that belong to another etcd cluster and those that are suitable for a
+     * failover.
+     */
     EndpointSurvey checkEndpoints() {
         return checkEndpoints(SURVEY_TIMEOUT);
     }
@@ -159,7 +166,11 @@ public final class EtcdClient implements Etcd {
         }
     }
 
-    /** Logs in only if etcd requires it, as recent versions do, because a stray may lack the gateway's user. */
+    /**
+     * Requests the member list, and logs in only if etcd refuses the request without a login, as recent versions do. If
+     * the address belongs to another etcd cluster, the gateway's user may not exist there, and a failed login would
+     * hide that cluster's ID.
+     */
     private MemberListResponse memberList(Channel member, Duration timeout) throws EtcdException {
         var method = ClusterGrpc.getMemberListMethod();
         MemberListRequest request = MemberListRequest.getDefaultInstance();
@@ -200,9 +211,12 @@ public final class EtcdClient implements Etcd {
     }
 
     /**
-     * Unlike {@link #range}, makes one attempt with a short timeout, so that a hung member is noticed quickly. A slow
-     * or failed call starts a survey of the members, because this member may only be waiting for a hung leader. A
-     * failover to that leader would take another timeout, and the gateway's state would become stale (R2).
+     * Reads etcd's current revision. Unlike {@link #range}, this method makes one attempt with a short timeout, so that
+     * a hung member is noticed quickly.
+     *
+     * <p>A slow or failed call does not prove that this member is hung, because it may only be waiting for a hung
+     * leader. Failing over to that leader would cost another timeout, and the gateway's state would become stale (R2).
+     * Such a call therefore starts a survey of all members, which lets the failover avoid the hung ones.
      */
     @Override
     public long revision(ByteString key) throws EtcdException {

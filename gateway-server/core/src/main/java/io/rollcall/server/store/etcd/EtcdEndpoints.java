@@ -120,7 +120,10 @@ final class EtcdEndpoints {
         responsive.remove(address);
     }
 
-    /** Records that no etcd is running at the address, so that a stray that was shut down is no longer reported. */
+    /**
+     * Records that the address did not respond to a survey. If it was a stray, it is no longer reported as one, so the
+     * alarm ends once the wrong etcd has been shut down.
+     */
     synchronized void foundDown(MemberAddress address, EtcdException failure) {
         if (failure.hasCode(Status.Code.DEADLINE_EXCEEDED)) {
             hung.add(address);

@@ -44,7 +44,10 @@ public final class EtcdException extends IOException {
             Status.Code.OUT_OF_RANGE,
             Status.Code.NOT_FOUND);
 
-    /** The codes of a server that is not etcd, or of a proxy that denies access. */
+    /**
+     * The status codes that indicate a server that is not etcd, or a proxy that denies access. Retrying does not help
+     * in either case.
+     */
     private static final Set<Status.Code> MISCONFIGURATIONS =
             EnumSet.of(Status.Code.UNIMPLEMENTED, Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED);
 
@@ -118,8 +121,9 @@ public final class EtcdException extends IOException {
     }
 
     /**
-     * Returns true if the next call should go to another member. A member that reports a change of leader is responsive
-     * and has a leader, whereas the next member may be the hung previous leader.
+     * Returns true if the next call should go to another member. After the error "leader changed", the client stays
+     * with its member, which has just shown that it responds and has a leader. The next member could be the previous
+     * leader, which may be hung.
      */
     boolean needsFailover() {
         return mayBeInFlight() && !hasDescription(LEADER_CHANGED);

@@ -179,7 +179,12 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         return new Stored(found.getModRevision() == 0 ? null : decode(kind, key, found), found.getModRevision());
     }
 
-    /** Returns a text that is not JSON for a damaged record that can be quarantined, or deleted as history. */
+    /**
+     * Returns the JSON of a stored record. If a namespace's record or a record of past incidents is damaged, returns a
+     * placeholder that is not valid JSON, so that the reader quarantines or deletes the record.
+     *
+     * @throws IOException if any other record is damaged
+     */
     static String decode(Kind kind, String key, KeyValue value) throws IOException {
         try {
             return ChecksummedValue.read(ROW, kind.name() + "/" + key, 0, value.getValue());
@@ -216,8 +221,8 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         try {
             return send(request.build(), changes);
         } catch (EtcdException e) {
-            // A full etcd still accepts deletions. Revoking access matters more than detecting a restore of that
-            // change.
+            // A full etcd refuses puts but still accepts deletions. If the changes are all deletions, retry without the
+            // put that lets this gateway detect a restore of etcd. A deletion may revoke access, which matters more.
             if (e.isNoSpace() && unmarked.getSuccessList().stream().noneMatch(RequestOp::hasRequestPut)) {
                 return send(unmarked, changes);
             }
@@ -229,7 +234,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         try {
             return etcd.txn(request).getSucceeded();
         } catch (EtcdException e) {
-            // A full etcd would refuse a retry. If only the response was lost, the retry fails its comparison.
+            // The transaction may have been applied even though the call failed. Resending it is safe, because its
+            // comparisons fail if the first attempt was applied. If the resend does not succeed, read the records to
+            // find out whether they already have the new values.
             if (!e.isDefinite() && ((e.mayBeInFlight() && resend(request)) || isApplied(changes))) {
                 return true;
             }

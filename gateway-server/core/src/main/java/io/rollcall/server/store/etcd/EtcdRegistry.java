@@ -66,8 +66,9 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
      * Gives the registry a new id after etcd was restored from a snapshot. A restored etcd reuses revision numbers, and
      * gateways and watchers must not confuse the reused numbers with revisions from before the restore.
      *
-     * <p>The changed join tokens may not fit into one transaction. The registry is therefore marked as rolled back until
-     * the last one, so that even a gateway that cannot detect the restore refuses an unfinished adoption (D3).
+     * <p>The adoption also changes join tokens, which can take several transactions. The first transaction marks the
+     * registry as rolled back, and the last one removes the mark. If the adoption is interrupted, every gateway
+     * therefore refuses the registry, even one that could not detect the restore itself (D3).
      *
      * @param filter checks the namespaces before anything is written, and then changes the join tokens
      * @return the new id

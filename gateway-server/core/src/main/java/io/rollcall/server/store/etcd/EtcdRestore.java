@@ -55,7 +55,11 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
         }
     }
 
-    /** Every writer begins with the registry id or the marker, so the conditions detect any use since the check. */
+    /**
+     * Returns the first transaction of a restore, which writes the marker and deletes the keys of an earlier attempt. A
+     * gateway or another restore always writes the registry ID or the marker first. Comparing these two keys therefore
+     * detects any use of the prefix since {@link #run} checked it.
+     */
     private TxnRequest.Builder mark(long earlierMarker, ByteString id) {
         return TxnRequest.newBuilder()
                 .addCompare(Requests.hasModRevision(keys.meta(), 0))

@@ -161,7 +161,7 @@ public final class EtcdStore implements RegistryStore {
         return LIMITS;
     }
 
-    /** Returns the negotiation of the format in which gateways write the registry. */
+    /** Returns the object that determines the format in which gateways write the registry. */
     public StoredFormat format() {
         return format;
     }

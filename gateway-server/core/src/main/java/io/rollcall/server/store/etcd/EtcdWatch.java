@@ -106,9 +106,10 @@ final class EtcdWatch implements Etcd.WatchHandle {
         }
 
         /**
-         * Returns whether the response is a progress report that can be trusted. While a new watch has a backlog, etcd
-         * 3.4.23 reports progress before the events (findings/etcd-watch-progress-overtakes-events.sh). The backlog
-         * counts as delivered once two reports have arrived without an event in between.
+         * Returns whether the response is a progress report that can be trusted. While a new watch still has older
+         * events to deliver, etcd 3.4.23 may report progress ahead of those events (see
+         * findings/etcd-watch-progress-overtakes-events.sh). Reports are therefore trusted only after two of them have
+         * arrived without an event in between.
          */
         boolean reportsProgress(WatchResponse response) {
             boolean isProgress = response.getEventsCount() == 0 && !response.getCreated() && !response.getCanceled();

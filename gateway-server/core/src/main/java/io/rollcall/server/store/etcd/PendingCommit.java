@@ -111,7 +111,10 @@ final class PendingCommit {
         }
     }
 
-    /** Evaluates the txn without its writes, which makes it a linearizable read that a full etcd accepts. */
+    /**
+     * Learns the commit's outcome while etcd is full. The txn is sent without its writes, which turns it into a
+     * linearizable read that a full etcd accepts.
+     */
     private Outcome readOutcome(Etcd etcd, EtcdException refusal) throws IOException {
         TxnResponse response = etcd.txn(request.toBuilder().clearSuccess().build());
         if (!response.getSucceeded()) {
@@ -127,14 +130,19 @@ final class PendingCommit {
         return new Outcome(0, List.of(), String.valueOf(refusal.getMessage()));
     }
 
-    /** A comparison that has failed can never hold again, so no attempt can take effect after this response. */
+    /**
+     * Determines the outcome after the txn's comparisons have failed: either an earlier attempt took effect, or another
+     * gateway has taken over. The result is final, because revisions only increase, so the comparisons can never hold
+     * again.
+     */
     private Outcome afterFailedComparison(TxnResponse response) throws IOException {
         for (int i = 0; i < changes.size(); i++) {
             NamespaceChanges change = changes.get(i);
             NamespaceState after = change.after();
             KeyValue value = Requests.result(response, claims.size() + i);
             if (value.getModRevision() != 0) {
-                // The erasure of a damaged namespace finds the corrupt value if it has had no effect.
+                // If this commit erases a damaged namespace and has not taken effect, the key still has its corrupt
+                // value. That must not be treated as an unreadable response.
                 Commit last = change.isErasure()
                         ? Commit.readIfIntact(change.namespace(), value.getValue())
                                 .orElse(null)

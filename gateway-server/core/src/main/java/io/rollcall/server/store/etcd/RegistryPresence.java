@@ -7,7 +7,10 @@ import io.rollcall.server.store.RegistryIds;
 import java.io.IOException;
 import java.security.SecureRandom;
 
-/** Distinguishes a complete registry and an unused prefix from a registry that is only partly there (D3). */
+/**
+ * Determines whether an etcd prefix holds a complete registry, is unused, or holds only part of a registry. A partial
+ * registry is refused, because treating it as new or as complete would silently lose data (D3).
+ */
 final class RegistryPresence {
     private RegistryPresence() {}
 

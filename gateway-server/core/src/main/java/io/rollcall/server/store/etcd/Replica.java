@@ -132,7 +132,10 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 (known, own) -> known.etcdRevision() > own.etcdRevision() ? known : own);
     }
 
-    /** A watch resumes without an error after a restore that has bumped etcd's revision, so compare the content. */
+    /**
+     * Checks for a rollback each time the watch connects. If etcd was restored with a bumped revision, the watch
+     * resumes without an error, so only a comparison of the content reveals the restore.
+     */
     @Override
     public void connected() throws EtcdException {
         try {
@@ -177,7 +180,11 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         }
     }
 
-    /** The follower applies commits on another thread, which may be blocked. Until then, the commits do not count. */
+    /**
+     * Reports the watch's progress to {@link ReplicaFreshness} once the follower has applied the commits up to this
+     * revision. The follower runs on another thread, which may be blocked, and readers do not see a commit until it has
+     * been applied.
+     */
     private void advanceCursor(long revision, long latestCommit) {
         cursorRevision = revision;
         Objects.requireNonNull(follower).whenApplied(() -> cursor.advance(revision, latestCommit));
@@ -203,7 +210,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
         LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
-        // This gateway may have erased a damaged namespace, and then records the commit before the watch reports it.
+        // Never skip a commit of a damaged namespace. If this gateway has erased the namespace, it already knows that
+        // commit, but must still process it to clear the damage.
         if (value.getModRevision() <= known.etcdRevision() && !damaged.contains(namespace)) {
             return; // already applied: this gateway made the commit, or the event is a duplicate
         }
@@ -218,7 +226,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             return;
         }
         if (damaged.contains(namespace)) {
-            // A gateway that loaded the namespace before the damage can still commit.
+            // A gateway that loaded the namespace before it was damaged can still commit to it. Track the revision, but
+            // apply nothing.
             committed(namespace, value.getModRevision(), commit.revision());
             return;
         }
@@ -268,9 +277,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     /**
-     * Stops replicating after a rollback, or after a switch to a storage format that this version cannot read. Gateways
-     * normally wait until every gateway supports a new format. However, the others overlook this gateway while its
-     * membership record is missing from etcd.
+     * Stops replicating after a rollback, or after a switch to a storage format that this version cannot read. The
+     * other gateways normally switch formats only when every gateway supports the new one, but they can overlook this
+     * gateway while its membership record is missing from etcd.
      */
     private void stop(IOException cause) {
         stopCause = cause;

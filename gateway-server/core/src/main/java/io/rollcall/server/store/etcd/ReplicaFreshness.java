@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
  * Measures how far this gateway's copy of the state in etcd is behind (R2). The copy is maintained by several watches,
  * each of which reports to a {@link Cursor}.
  *
- * <p>A quiet watch proves nothing, because its etcd member may be partitioned or slow. The gateway therefore
- * {@linkplain #probe probes} etcd with a linearizable read, whose revision covers every change that was committed
- * before the read was sent. Once all cursors have reached that revision, the copy is <i>confirmed</i> as of the send
- * time. No write is needed, so this also works while etcd is full.
+ * <p>A watch that delivers no events does not prove that nothing has changed, because its etcd member may be
+ * partitioned or slow. The gateway therefore {@linkplain #probe probes} etcd with a linearizable read, whose revision
+ * covers every change that was committed before the read was sent. Once all cursors have reached that revision, the
+ * copy is <i>confirmed</i> as of the send time. No write is needed, so this also works while etcd is full.
  *
  * <p>Thread-safe.
  */
@@ -36,18 +36,25 @@ public final class ReplicaFreshness implements Freshness {
     public static final Duration STALE_AFTER = Duration.ofMillis(3_500);
 
     /**
-     * The time that a stale copy has to receive a peer's change before it counts as behind. After an outage or an
-     * election in etcd, the gateways reconnect at slightly different times, which must not close any streams.
+     * How long a stale copy may lack a change that a peer has before it counts as behind. After an outage or an
+     * election in etcd, the gateways reconnect at slightly different times. Without this allowance, the slower ones
+     * would close their streams.
      */
     public static final Duration CATCH_UP_TIME = Duration.ofSeconds(1);
 
-    /** Peers are consulted earlier, so that their replies have arrived by the time the copy becomes stale. */
+    /**
+     * The time without a confirmation after which this gateway queries its peers for their latest changes. It is
+     * shorter than {@link #STALE_AFTER}, so that their replies have arrived by the time the copy becomes stale.
+     */
     private static final Duration CONSULT_PEERS_AFTER = Duration.ofMillis(1_500);
 
-    /** Dropping the oldest probes only makes a copy that lags by more than 16 s appear older than it is. */
+    /**
+     * The number of unconfirmed probes that are kept, which covers 16 s. Dropping the oldest ones is safe, because it
+     * only makes a copy that lags by more than that appear older than it is.
+     */
     private static final int MAX_UNCONFIRMED_PROBES = 64;
 
-    /** The limit of {@link #catchUp}, which is below the console's deadline for an action. */
+    /** The longest time for which {@link #catchUp} waits. It is shorter than the console's deadline for an action. */
     private static final int MAX_WAIT_SECONDS = 8;
 
     private final Etcd etcd;
@@ -83,11 +90,11 @@ public final class ReplicaFreshness implements Freshness {
         private Cursor() {}
 
         /**
-         * Records that all changes up to the revision are visible to readers, and the latest change that a peer must
-         * have in order to keep serving.
+         * Records that readers can see all changes up to {@code revision}.
          *
-         * @param changeRevision the revision of that change, or 0 if there was none. A snapshot does not show when keys
-         *     were deleted, so it counts as a change at its own revision.
+         * @param changeRevision the revision of the latest change among them that a peer must also have in order to
+         *     keep serving, or 0 if there was none. A snapshot does not show when keys were deleted, so it counts as a
+         *     change at its own revision.
          */
         void advance(long revision, long changeRevision) {
             synchronized (ReplicaFreshness.this) {
@@ -105,7 +112,10 @@ public final class ReplicaFreshness implements Freshness {
         }
     }
 
-    /** Returns the cursor for the watch on a key prefix. A new cursor must advance before the next confirmation. */
+    /**
+     * Returns the cursor for the watch on a key prefix. Once a new cursor exists, the copy is not confirmed again until
+     * that cursor has also caught up.
+     */
     synchronized Cursor cursor(ByteString prefix) {
         return cursors.computeIfAbsent(prefix.toStringUtf8(), unused -> new Cursor());
     }
@@ -173,7 +183,10 @@ public final class ReplicaFreshness implements Freshness {
         return lacksPeerChange && !age().isZero() && ticker.read() - lacksPeerChangeSince >= CATCH_UP_TIME.toNanos();
     }
 
-    /** The future completes under this object's lock, so its dependent actions must not block. */
+    /**
+     * Returns a future that completes once a probe that was sent after this call has been confirmed. It completes while
+     * this object's lock is held, so its dependent actions must not block.
+     */
     @Override
     public CompletableFuture<Boolean> catchUp() {
         CompletableFuture<Boolean> waiter = new CompletableFuture<>();

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The slots, because a running gateway that has an incorrect view of a slot could never claim it.
  * </ul>
  *
- * <p>A detection is permanent for this process, and a marker in etcd extends it to the other gateways.
- * Thread-safe.
+ * <p>Once this class has detected a rollback, it reports that rollback until the process exits. It also writes a marker
+ * to etcd, which stops the other gateways. Thread-safe.
  */
 public final class RollbackDetector {
     private static final Logger log = LoggerFactory.getLogger(RollbackDetector.class);
@@ -65,7 +65,8 @@ public final class RollbackDetector {
         if (saved.registry().equals(registryId)) {
             seen.putAll(saved.keys());
         } else if (replacedIds.contains(registryId)) {
-            // Write no marker, because the adoption may have been a drill on a copy of an etcd that is still in use.
+            // Refuse to start, but do not write the marker that stops all gateways. The adoption may have been a drill
+            // on a copy of etcd, in which case this etcd is the intact original and is still in use.
             throw new RolledBackException(
                     "the registry has the id " + registryId + " again, which an adoption had replaced;"
                             + " if that was only a drill on another etcd, delete " + SeenRevision.KEYS_FILE
@@ -143,7 +144,10 @@ public final class RollbackDetector {
         return value == null ? "" : value.getValue().toStringUtf8();
     }
 
-    /** Returns whether the stored value is the expected version, or a successor. A damaged commit is no rollback. */
+    /**
+     * Returns whether the stored value is the expected version or a later one. An unreadable commit passes this check,
+     * because damage is not evidence of a rollback.
+     */
     private boolean includes(KeyValue stored, Version expected) throws IOException {
         NamespaceName namespace = keys.commitNamespace(stored.getKey()).orElse(null);
         return stored.getModRevision() >= expected.modRevision()
@@ -179,7 +183,10 @@ public final class RollbackDetector {
         }
     }
 
-    /** Receives a watch event other than a commit. A gateway never deletes a commit, but an operator may. */
+    /**
+     * Receives a watch event other than a commit. If the event deletes a key other than a slot, that key is no longer
+     * expected. Gateways never delete a commit's key, but an operator may.
+     */
     void changed(Event event) throws IOException {
         if (event.getType() == Event.EventType.PUT || event.getKv().getKey().startsWith(keys.slots())) {
             remember(event.getKv());
@@ -188,7 +195,11 @@ public final class RollbackDetector {
         }
     }
 
-    /** Receives a commit from the watch, which can continue across a restore if a proxy hides the reconnection. */
+    /**
+     * Receives a commit from the watch, and checks that it continues the history that this gateway has seen. A proxy in
+     * front of etcd can hide a reconnection, so the watch may continue across a restore without triggering
+     * {@link #check}.
+     */
     void received(NamespaceName namespace, long modRevision, Commit commit, List<LogEntry> entries)
             throws RolledBackException {
         ByteString key = keys.commit(namespace);
@@ -222,9 +233,11 @@ public final class RollbackDetector {
     }
 
     /**
-     * Writes the marker in etcd if a rollback was detected and a new comparison confirms it. The marker stops
-     * all gateways, and the evidence may have come from a stale read, or from an etcd whose data has since been
-     * repaired. Call this method periodically to retry.
+     * Writes the marker to etcd if a rollback was detected and a new comparison confirms it. Call this method
+     * periodically, so that a failed write is retried.
+     *
+     * <p>The marker stops all gateways, so the first evidence is not enough. It may have come from a stale read, or
+     * from an etcd whose data has since been repaired.
      */
     public void markRegistry() {
         try {
@@ -252,8 +265,9 @@ public final class RollbackDetector {
     }
 
     /**
-     * Returns whether a grant, an epoch, a term or a record has changed since the last call to {@link #save}.
-     * The loss of such a change would be unsafe, whereas a node whose registration is lost just registers again.
+     * Returns whether a bootstrap grant, an epoch, a leader's term or a record has changed since the last call to
+     * {@link #save}. The loss of such a change would be unsafe, whereas a node whose registration is lost just
+     * registers again.
      */
     public boolean isSaveUrgent() {
         return isSaveUrgent.get();

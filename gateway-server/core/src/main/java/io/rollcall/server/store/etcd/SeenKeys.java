@@ -8,7 +8,7 @@ import java.util.Map;
  * the components are stored as JSON field names, so they must not change.
  *
  * @param registry the registry id, or an empty string if none has been seen yet
- * @param replaced the earlier ids of this registry, which adoptions or restores have replaced
+ * @param replaced the earlier ids of this registry, which adoptions of an etcd snapshot have replaced
  * @param keys the latest version of each key, by the key's {@linkplain EtcdKeys#name name}
  */
 record SeenKeys(String registry, List<String> replaced, Map<String, Version> keys) {
@@ -21,8 +21,9 @@ record SeenKeys(String registry, List<String> replaced, Map<String, Version> key
      */
     record Version(long modRevision, long revision, long branch) {
         /**
-         * Returns whether this version of a namespace is in the history of a commit. A branch that the commit no longer
-         * lists is too old to verify.
+         * Returns whether this version of a namespace is in the history of a commit. A commit lists only its recent
+         * branches. If this version is older than all of them, its branch cannot be compared, and it is assumed to be
+         * an ancestor.
          */
         boolean isAncestorOf(Commit commit) {
             long found = commit.branchOf(revision);

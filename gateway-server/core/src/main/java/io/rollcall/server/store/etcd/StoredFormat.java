@@ -64,7 +64,10 @@ public final class StoredFormat {
         return NEWEST;
     }
 
-    /** Returns the write that gives a new or restored registry the newest format, because no gateway uses it yet. */
+    /**
+     * Returns the write that gives a new or restored registry the newest format. No gateway uses that registry yet, so
+     * the format does not have to be negotiated.
+     */
     static RequestOp putNewest(EtcdKeys keys) {
         return Requests.put(keys.format(), ByteString.copyFromUtf8(Integer.toString(NEWEST)), 0);
     }
@@ -88,10 +91,14 @@ public final class StoredFormat {
         }
     }
 
-    /** Refuses a registry or a committed restore of an unreleased build, which has a lower format or none (D3). */
+    /**
+     * Refuses data that an unreleased build wrote, whether that is a registry or a committed restore (D3). Such data
+     * has a format below {@link #FIRST}, or no format at all.
+     */
     static void requireReleased(Etcd etcd, EtcdKeys keys) throws IOException {
-        // The format is read last, because another process may write it together with the registry id.
-        // Only unreleased builds wrote the key "import".
+        // Read the format last. Another process may be creating the registry, and writes its ID and format together. In
+        // the opposite order, a new registry could appear to have no format. The key "import" exists only in data of
+        // unreleased builds.
         boolean isUsed = etcd.exists(keys.key("import")) || etcd.exists(keys.meta());
         String text = etcd.get(keys.format()).getValue().toStringUtf8();
         Integer format = Ints.tryParse(text);

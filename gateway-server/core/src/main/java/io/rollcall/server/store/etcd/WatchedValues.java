@@ -39,7 +39,10 @@ public final class WatchedValues<T> implements KeyListener {
         return Collections.unmodifiableCollection(values.values());
     }
 
-    /** Removes a value that the caller has deleted in etcd, without waiting for the watch, unless it has changed. */
+    /**
+     * Removes a value that the caller has just deleted in etcd, without waiting for the watch to report the deletion.
+     * Does nothing if the key has received another value in the meantime.
+     */
     public void remove(ByteString key, T value) {
         values.remove(key, value);
     }

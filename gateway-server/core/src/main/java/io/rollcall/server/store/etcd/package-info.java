@@ -7,7 +7,7 @@
  *   Replica          receives the writes of all gateways through a single etcd watch
  *   EtcdKeys         the key layout
  *   EtcdRegistry     reads and adopts a whole registry
- *   EtcdRestore      replaces the registry and the records with a backup
+ * EtcdRestore      restores a backup into an unused prefix
  *   Etcd             the interface through which the gateway calls etcd; EtcdClient implements it over gRPC
  * </pre>
  */

@@ -94,7 +94,10 @@ public interface RecordStore {
             return scope == Scope.NAMESPACE;
         }
 
-        /** Returns whether the records only describe the past, so that a gateway which lacks one may keep serving (R2). */
+        /**
+         * Returns whether records of this kind only describe the past. No access decision depends on them, so a gateway
+         * that has not yet received one may keep serving (R2).
+         */
         public boolean isHistory() {
             return this == INCIDENTS || this == OBSERVED_TIME;
         }

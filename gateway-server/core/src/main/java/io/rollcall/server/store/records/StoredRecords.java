@@ -36,10 +36,12 @@ import org.slf4j.LoggerFactory;
  * the store appear automatically. Each write names the record that it replaces, and is refused if the store no longer
  * has that record. Thread-safe.
  *
- * <p>A record that cannot be read may restrict access, so it is never ignored, overwritten or removed (D3). If it
- * belongs to a namespace, the store {@linkplain RecordStore#quarantine quarantines} that namespace. Any other such
- * record stops the start. If it arrives later, its previous version is dropped, so that the account, token or session
- * is refused.
+ * <p>An unreadable record may have been a revocation, so it is never ignored (D3). If the record belongs to a
+ * namespace, the store {@linkplain RecordStore#quarantine quarantines} that namespace.
+ *
+ * <p>An unreadable account, token or other gateway-wide record prevents the gateway from starting. If one arrives while
+ * the gateway is running, its previous version is dropped from the cache, so that the access that depends on it is
+ * refused.
  *
  * @param <T> the Java record type that is stored
  */
@@ -49,7 +51,8 @@ public final class StoredRecords<T> {
 
     /**
      * The JSON mapper for stored records. It writes only a Java record's components. It refuses unknown and missing
-     * fields, because either may be a revocation. Null is written explicitly, so an optional field is never missing.
+     * fields, because ignoring such a field could undo a revocation. Null values are written explicitly, so even an
+     * optional field is never missing.
      */
     private static final ObjectMapper JSON = JsonMapper.builder()
             .addModule(new JavaTimeModule())
@@ -72,14 +75,16 @@ public final class StoredRecords<T> {
     private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
 
     /**
-     * A lock is held while the store is accessed. With a single lock, a long series of writes, such as those for a
-     * deleted namespace, would delay another tenant's revocation (I2).
+     * The locks for the records, selected by the hash of the key. A lock is held while the store is accessed. With a
+     * single lock, a long series of writes, such as those for a deleted namespace, would delay another tenant's
+     * revocation (I2).
      */
     private final Object[] locks = Stream.generate(Object::new).limit(256).toArray();
 
     /**
-     * The keys whose cached value may be newer than the store's next notification. The set is bounded, because a store
-     * that is not shared never sends the notification that removes a key.
+     * The keys that this gateway has written or read directly, and for which the store may still deliver an older
+     * notification. A key is removed when the notification of its cached value arrives. A store that is not shared
+     * never sends notifications, so the set's size is bounded.
      */
     private final Set<String> aheadOfNotifications = Collections.newSetFromMap(
             Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
@@ -87,7 +92,7 @@ public final class StoredRecords<T> {
     /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
     private record Cached<T>(T value, @Nullable String json, boolean isStored) {}
 
-    /** Omits the parser's message, which may quote a secret. */
+    /** Thrown when a stored record cannot be parsed. It omits the parser's message, which may quote a secret. */
     private static final class DamagedException extends IOException {
         DamagedException(String record) {
             super("the stored " + record + " is damaged or from a newer release; run that release, or restore a backup"
@@ -136,8 +141,9 @@ public final class StoredRecords<T> {
     }
 
     /**
-     * Applies a change reported by the store. After this gateway has written a record twice, the notification of the
-     * first write must not undo the second write in the cache, so the latest value is read from the store instead.
+     * Applies a change that the store has reported. The notification can be older than the cache. For example, if this
+     * gateway has written a record twice, the notification of the first write must not undo the second one. If that is
+     * possible, this method reads the latest value from the store instead.
      */
     private synchronized void onStoreChange(String key, @Nullable String json) {
         synchronized (lockOf(key)) {
@@ -160,15 +166,18 @@ public final class StoredRecords<T> {
     }
 
     /**
-     * Reports each record that is in the cache or enters it with 1, and each that leaves it with -1, whichever gateway
-     * wrote it. Call this once, before the first write. The consumer must not block.
+     * Registers a consumer that keeps count of the cached records, whichever gateway wrote them. The consumer receives
+     * 1 for each record that is already cached or is added later, and -1 for each record that is removed or replaced.
+     * Call this method once, before the first write. The consumer must not block.
      */
     public synchronized void meter(ObjIntConsumer<T> consumer) {
         meter = consumer;
         byKey.forEach((key, cached) -> {
             try {
                 consumer.accept(cached.value(), 1);
-            } catch (RuntimeException damaged) { // For example, the name of its namespace is invalid (D3).
+            } catch (RuntimeException damaged) {
+                // The record can be parsed, but its content is unusable, such as an invalid namespace name. Treat it as
+                // damaged (D3).
                 if (!store.quarantine(kind, key, Objects.requireNonNull(cached.json()))) {
                     throw damaged;
                 }
@@ -307,7 +316,8 @@ public final class StoredRecords<T> {
     private void load(String key, @Nullable String json) throws DamagedException {
         T value = json == null ? null : parse(json, type).orElse(null);
         if (json != null && value == null) {
-            // A namespace's record stays cached, because dropping it would lift a block or look like a deletion.
+            // If the record's namespace was quarantined, keep the previous version cached. Dropping it could lift a
+            // certificate block, or make the namespace appear deleted.
             if (!store.quarantine(kind, key, json)) {
                 cache(key, null, null, true);
             }

@@ -1,7 +1,7 @@
 /**
- * The key-value records that are kept outside the registry, and their in-memory cache. The gateway stores the records
- * and enforces the certificate blocks and quotas. The console edits them, and keeps its accounts and sessions
- * in the same store, so that a change can be conditional on its author's account.
+ * The key-value records that are kept outside the registry, such as namespaces, certificate blocks, accounts and
+ * sessions, and their in-memory cache. All kinds share one store, so that a change can be made conditional on the
+ * account of the user who requests it.
  */
 @NullMarked
 package io.rollcall.server.store.records;

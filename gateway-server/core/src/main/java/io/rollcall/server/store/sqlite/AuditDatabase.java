@@ -46,7 +46,8 @@ public final class AuditDatabase {
     public static Connection connectReadOnly(Path path) throws SQLException, IOException {
         SqliteLibrary.require();
         DatabaseFile file = new DatabaseFile(path.toRealPath());
-        // Even a reader must create SQLite's working files, unless the database is opened as immutable.
+        // SQLite creates working files even for a reader, which fails in a read-only directory. If there is no
+        // write-ahead log to read, open the database as immutable instead, which needs no such files.
         boolean isReadOnlyCopy = !Files.exists(file.walPath())
                 && !Files.isWritable(Objects.requireNonNull(file.path().getParent()));
         return isReadOnlyCopy ? Sqlite.connectReadOnlyWithoutWal(file) : Sqlite.connectReadOnly(file);

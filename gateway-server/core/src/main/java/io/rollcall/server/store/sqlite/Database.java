@@ -118,7 +118,10 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** A failure is not reported to the caller, whose transaction has already been committed. */
+    /**
+     * Opens the write-ahead log for {@link #sync}, unless it is already open. A failure is only logged, because the
+     * caller's transaction has already been committed.
+     */
     private void openWal() {
         try {
             if (wal == null && file.hasWal()) {

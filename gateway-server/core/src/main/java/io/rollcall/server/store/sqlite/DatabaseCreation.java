@@ -11,9 +11,11 @@ import java.sql.SQLException;
  * Creates a database in such a way that a lost database can be distinguished from one that is yet to be created (D3).
  *
  * <p>A new database is built under a temporary name, such as {@code registry.db.create}, and is renamed when it is
- * complete. An empty or incomplete file under the final name is therefore always damaged. The temporary file also
- * records that a new database is wanted: a first start that crashed leaves the file behind, and an operator creates it
- * to give up a lost database. The rename consumes that request.
+ * complete. An empty or incomplete file under the final name is therefore always damaged.
+ *
+ * <p>The temporary file also serves as a request for a new database. If the first start crashes, the file remains, and
+ * the next start tries again. An operator who wants to give up a lost database creates the file by hand. The rename
+ * removes the file, so each request applies only once.
  *
  * <p>A restore builds the database under another temporary name, {@code registry.db.restore}. While that file exists,
  * no empty database is created.
@@ -55,7 +57,8 @@ final class DatabaseCreation {
     boolean createIfMissing(Database.Work initializer) throws SQLException, IOException {
         file.inspect();
         if (file.exists()) {
-            // A leftover request must not apply if the database is lost later.
+            // Delete a leftover request for a new database. Otherwise, if this database were lost later, an empty one
+            // would silently replace it.
             Files.deleteIfExists(unfinished.path());
             return false;
         }

@@ -98,7 +98,10 @@ record DatabaseFile(Path path, String recoveryAdvice) {
         return Files.exists(file) && Files.size(file) > 0;
     }
 
-    /** Refuses a file that was extracted from a backup, because only a restore assigns a new registry id (W1). */
+    /**
+     * Refuses a database that was extracted from a backup by hand. It must go through a restore, which assigns a new
+     * registry ID, so that watchers notice that the history has changed (W1).
+     */
     void requireNotBackup() throws IOException {
         if (headerField(APPLICATION_ID_OFFSET) == BACKUP) {
             throw new UnusableDatabaseException(

@@ -48,7 +48,10 @@ record Schema(List<List<String>> steps) {
               kind TEXT NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL, PRIMARY KEY (kind, key)
             ) STRICT, WITHOUT ROWID""");
 
-    /** The index on chain and seq is not unique, so that a row that was tampered with cannot block all writes. */
+    /**
+     * The tables of the audit log. The index on {@code chain} and {@code seq} is deliberately not unique. If it were, a
+     * row that someone inserted with a chain's next number would make every later write fail.
+     */
     static final List<String> AUDIT_TABLES = List.of(
             """
             CREATE TABLE audit_record (

@@ -15,7 +15,10 @@ final class Sqlite {
     private static final int BUSY_MILLIS = 5_000;
     private static final int MAX_IDLE_WAL_BYTES = 16 << 20;
 
-    /** In a larger database, the integrity check skips the audit records, because reading them would delay startup. */
+    /**
+     * The size up to which the integrity check reads the whole database. In a larger database, it skips the audit
+     * records, because reading them would delay the startup.
+     */
     private static final int MAX_FULLY_CHECKED_BYTES = 64 << 20;
 
     private static final int PRIMARY_CODE = 0xff;
@@ -99,8 +102,9 @@ final class Sqlite {
     }
 
     /**
-     * Switches a finished database to WAL mode before it gets its final name. The switch uses a rollback journal, which
-     * the read-only checks at startup could not roll back after a crash.
+     * Switches a finished database to WAL mode. Do this before the file gets its final name. The switch itself uses a
+     * rollback journal, and if a crash left that journal behind, the read-only checks at startup could not roll it
+     * back.
      */
     static void switchToWal(Connection connection) throws SQLException {
         Queries.execute(connection, "PRAGMA journal_mode = WAL");

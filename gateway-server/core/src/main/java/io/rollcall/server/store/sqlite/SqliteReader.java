@@ -51,7 +51,9 @@ record SqliteReader(Connection connection) {
                     namespaces.intact().put(new NamespaceName(name), read(number, name, body, count));
                 } catch (IOException e) {
                     if (body == null && !isNameIntact(number, name)) {
-                        throw e; // The namespace with the original name would appear to be empty.
+                        // The name itself may be corrupt. Marking only that name as damaged would make the real
+                        // namespace appear to be empty.
+                        throw e;
                     }
                     namespaces.damaged().put(new NamespaceName(name), String.valueOf(e.getMessage()));
                 }
@@ -66,7 +68,11 @@ record SqliteReader(Connection connection) {
         return namespaces;
     }
 
-    /** Every checksum covers the namespace's name, so any intact row proves it. Every namespace has a branch row. */
+    /**
+     * Returns whether a namespace's name is intact although its row is corrupt. Every checksum covers the namespace's
+     * name, so any other row with a matching checksum confirms the name. This method uses the branch rows, because
+     * every namespace has at least one.
+     */
     private boolean isNameIntact(int number, String name) throws SQLException {
         return Queries.rows(
                         connection,

@@ -27,7 +27,8 @@ public record SqliteRecordStore(Database database) implements RecordStore, AutoC
 
     /** Like {@link SqliteStore#open}, for a gateway that keeps its registry in memory. */
     public static SqliteRecordStore open(Path directory) throws IOException {
-        // The id of the unused registry would mislead a reader of the log.
+        // Log the registry ID only at debug level. The registry in this database is unused, so its ID would mislead a
+        // reader of the log.
         SqliteStore store = SqliteStore.open(directory, new SecureRandom(), Schema.current(), Level.DEBUG);
         return new SqliteRecordStore(store.database());
     }

@@ -147,7 +147,10 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    /** Damage that appears only with the write-ahead log means that the log belongs to another database. */
+    /**
+     * Checks that the damaged namespaces are also damaged when the write-ahead log is ignored. If one is not, the log
+     * belongs to another database, and the whole store is refused.
+     */
     private static void requireDamagedWithoutWal(DatabaseFile file, Map<NamespaceName, String> damaged)
             throws SQLException, IOException {
         try (Connection connection = Sqlite.connectReadOnlyWithoutWal(file)) {

@@ -58,7 +58,10 @@ public final class StoreCopy {
         return file;
     }
 
-    /** Writes the database of a backup to a new file, which is marked so that a gateway refuses it. */
+    /**
+     * Writes the database of a backup to a new file. The file is marked as a backup, so that a gateway refuses to use
+     * it as its store.
+     */
     public static void write(StoreContent content, Path to, SecureRandom random) throws IOException {
         SqliteLibrary.require();
         DatabaseFile file = new DatabaseFile(to);

@@ -66,7 +66,8 @@ class RegistryFixturesTest {
                     Requests.put(ByteString.copyFromUtf8(source + parts[0]), ByteString.copyFromUtf8(parts[1]), 0));
         }
         try (EtcdClient etcd = StoreInternals.client(SharedEtcd.get())) {
-            // A read has a longer timeout than a write, which a busy machine needs for the first connection.
+            // On a busy machine, the first connection can take longer than a write may. Connect with a read, which has
+            // a longer timeout.
             etcd.range(Requests.all(ByteString.copyFromUtf8(source)).build());
             etcd.txn(fixture.build());
             StoreContent content = new EtcdRegistry(etcd, new EtcdKeys(source)).read();
