@@ -21,8 +21,8 @@ public record CertificateAuthority(Credential credential, Clock clock) {
     public static final Duration LIFETIME = Duration.ofDays(30);
 
     /**
-     * How long before its creation a long-lived CA becomes valid. A CA is not renewed when a clock is set back, so this
-     * period covers any error that a wrong time zone can cause.
+     * How long before its creation a long-lived CA becomes valid. A CA that was created while the clock was ahead is
+     * not renewed when the clock is corrected. One day covers any error that a wrong time zone can cause.
      */
     public static final Duration CA_BACKDATE = Duration.ofDays(1);
 

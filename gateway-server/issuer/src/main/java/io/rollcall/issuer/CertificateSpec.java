@@ -72,8 +72,8 @@ public final class CertificateSpec {
     }
 
     /**
-     * Lets a node also act as a server for its peers. The DNS name need not resolve. It exists for TLS libraries that
-     * cannot check a URI, and its top-level domain is reserved for private use.
+     * Lets a node also act as a server for its peers. The certificate gets a DNS name for TLS libraries that cannot
+     * check a URI. That name need not resolve, and its top-level domain is reserved for private use.
      */
     public CertificateSpec asPeer(String namespace, int nodeId) {
         return purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth)

@@ -94,7 +94,9 @@ record X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
                     case "EdDSA" -> "Ed25519";
                     default -> "SHA256withECDSA";
                 };
-        // The JDK's own ECDSA is slow, and the JDK does not recognize the name "SHA256withRSAandMGF1".
+        // Use the JVM's first provider for ECDSA if it offers that algorithm, as Conscrypt does in a gateway. In all
+        // other cases, use Bouncy Castle, because the JDK's own ECDSA is slow and the JDK does not recognize the name
+        // "SHA256withRSAandMGF1".
         Provider preferred = Security.getProviders()[0];
         boolean usesPreferred =
                 algorithm.equals("SHA256withECDSA") && preferred.getService("Signature", algorithm) != null;
@@ -103,7 +105,10 @@ record X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
                 .build(key);
     }
 
-    /** A separate class, because creating the provider is slow, and a gateway rarely needs it. */
+    /**
+     * Holds the Bouncy Castle provider, so that it is created only on first use. Creating it is slow, and a gateway
+     * rarely needs it.
+     */
     private static final class Fallback {
         static final Provider PROVIDER = new BouncyCastleProvider();
     }

@@ -44,7 +44,10 @@ final class XdsNamespace {
         return resources;
     }
 
-    /** Wakes only the xDS streams, because waking the namespace's other watchers would cut their batches short. */
+    /**
+     * Wakes the namespace's xDS streams, but not its other watchers. Those may be collecting changes into a batch, and
+     * would send it early if they were woken.
+     */
     void wakeStreams() {
         streams.forEach(AdsStream::wake);
     }

@@ -24,7 +24,7 @@ import java.util.Set;
 /**
  * The gateway cluster that this gateway belongs to: where its state is stored, and who owns each namespace. A
  * standalone gateway is a cluster of one, so other code never needs to know which kind it runs in. The default methods
- * are those of a gateway without peers.
+ * implement the behavior of a standalone gateway.
  *
  * <p>The gateway calls {@link #open}, {@link #join} and {@link #advertise} at startup, and {@link #leave} and
  * {@link #close} at shutdown. The queries are thread-safe and never block.
@@ -62,7 +62,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
         }
     }
 
-    /** Describes what a start checks in addition to {@link #checkCredentials}, because it requires the network. */
+    /** Lists the startup checks that {@link #checkCredentials} omits because they require the network. */
     static List<String> describeOnlineChecks(GatewayConfig config) {
         return config.isShared()
                 ? List.of(
@@ -104,7 +104,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
     default void join(Registry registry) {}
 
     /**
-     * Creates the means to reach the owners of the namespaces that this gateway does not own.
+     * Creates the components that forward calls to a namespace's owner when that owner is another gateway.
      *
      * @throws IllegalArgumentException if the peer credentials cannot be used; the message names the file
      */
@@ -115,7 +115,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
     /** Publishes the addresses at which nodes and administrators reach this gateway. */
     default void advertise(int nodePort, int consolePort) {}
 
-    /** Publishes the IDs of the unfinished deletions in whose namespaces this gateway no longer admits nodes. */
+    /**
+     * Informs the other gateways that this gateway no longer admits nodes to the namespaces that are being deleted.
+     *
+     * @param ids the IDs of those deletions
+     */
     default void acknowledgeDeletions(Set<String> ids) {}
 
     /**

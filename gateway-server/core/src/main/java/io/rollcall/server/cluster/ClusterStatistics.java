@@ -5,7 +5,7 @@ import io.rollcall.server.cluster.ownership.Takeovers;
 import io.rollcall.server.store.etcd.EtcdClient;
 import java.util.function.Function;
 
-/** The figures about this gateway's part in a gateway cluster that are exported as metrics. Thread-safe. */
+/** The sources of the metrics about this gateway's role in a gateway cluster. Thread-safe. */
 public record ClusterStatistics(SlotClaimer slots, Takeovers takeovers, EtcdClient etcd) {
 
     /** See {@link EtcdClient#timeRequests}. */

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * @param self the ID of that gateway
  * @param members the running gateways
  * @param absent the last membership records of the gateways that were lost or stopped
- * @param namespacesByOwner the names of the namespaces by their owner's ID, which is empty if there is no owner
+ * @param namespacesByOwner the names of the namespaces, keyed by their owner's ID. Namespaces without an owner are
+ *     listed under the empty string.
  * @param warning a warning about the shared store, or empty if there is none
  */
 public record ClusterStatus(

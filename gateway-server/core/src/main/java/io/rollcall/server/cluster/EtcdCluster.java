@@ -71,7 +71,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Gateways that share their state through etcd, and divide the namespaces among themselves. */
 final class EtcdCluster implements Cluster {
-    /** A load balancer must move nodes off a gateway that has lost etcd well within a new namespace's 30 s timeout. */
+    /**
+     * The upper limit on the default of {@code cluster-grace}. A gateway that has lost etcd stays ready during the
+     * grace period, so a load balancer moves its nodes to another gateway only afterward. That must happen well within
+     * 30 s, the default node timeout of a managed namespace.
+     */
     private static final Duration MAX_DEFAULT_GRACE = Duration.ofSeconds(5);
 
     private final GatewayConfig config;
@@ -132,7 +136,8 @@ final class EtcdCluster implements Cluster {
         EtcdRecordStore recordStore = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(recordStore::close);
         storage = new Storage(audit, auditSink, store, recordStore);
-        // A restore may run on a machine without an audit log, so each gateway records it at its next start.
+        // The restore command may have run on a machine without an audit log. Each gateway therefore records the
+        // restore in its own log when it first starts with the restored registry.
         Optional<RestoreRecord> restore =
                 RestoreRecord.find(recordStore).filter(found -> found.registry().equals(store.registryId()));
         if (restore.isPresent() && !seen.registry().equals(store.registryId())) {

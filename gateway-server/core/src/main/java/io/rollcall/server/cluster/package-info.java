@@ -6,7 +6,7 @@
  *   membership   tracks which gateways are running, and detects their failures
  *   ownership    decides which gateway owns each namespace
  *   replica      checks that this gateway's copy of the state is current
- *   trust        compares the gateways' CAs, CRLs and signing keys
+ *   pki          issues and renews the gateway's own certificates
  *   peer         connects the gateways with each other
  *   forward      forwards writes and heartbeats to the namespace's owner
  * </pre>

@@ -37,7 +37,10 @@ record ActionForwarder(Registry registry, PeerLinks peers) implements ActionHand
                                 hasCaughtUp || !outcome.getRefusal().isEmpty() ? outcome : NOT_RECEIVED);
     }
 
-    /** The trailers are null if the call failed before it was sent. */
+    /**
+     * Returns the revision that the owner reported, or 0 if there are no trailers because the call failed before it was
+     * sent.
+     */
     private static long revisionIn(@Nullable Metadata trailers) {
         return trailers == null ? 0 : OwnerRevisionInterceptor.revisionIn(trailers);
     }

@@ -155,7 +155,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
         }
     }
 
-    /** Renews a lease. If the renewal is refused, the outcome is unspecified, so that the peer retries. */
+    /** Renews a lease. If the renewal is refused, the outcome field is left unset, which makes the peer retry. */
     private CompletableFuture<HeartbeatOutcome> renew(ForwardedHeartbeat heartbeat) {
         NamespaceName namespace = new NamespaceName(heartbeat.getNamespace());
         return renewer.renewAsOwner(namespace, NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation())

@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  * <p>The default methods describe {@link #NONE}.
  */
 public interface Forwarding extends ActionHandler, AutoCloseable {
-    /** The forwarding of a standalone gateway, which owns every namespace. */
+    /** The implementation for a standalone gateway, which owns every namespace and therefore forwards nothing. */
     Forwarding NONE = new Forwarding() {};
 
     /** Returns whether another gateway owns the namespace and accepts forwarded calls. */
@@ -92,13 +92,16 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
             ActionHandler actions,
             UnaryOperator<ServerServiceDefinition> interceptActions) {}
 
-    /** Returns whether another gateway reports that nodes have to wait for their TLS handshakes there (T4). */
+    /**
+     * Returns whether another gateway reports a backlog of TLS handshakes. Nodes that wait in that backlog cannot send
+     * heartbeats, through no fault of their own (T4).
+     */
     default boolean hasPeerWithHandshakeBacklog() {
         return false;
     }
 
     /**
-     * Runs the action that sends the nodes to another gateway at shutdown, if they can continue their sessions there.
+     * Runs {@code disconnectNodes} at shutdown, but only if the nodes can continue their sessions at another gateway.
      */
     default void drain(Runnable disconnectNodes) {}
 

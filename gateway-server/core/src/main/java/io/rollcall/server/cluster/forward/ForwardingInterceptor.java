@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * call uses the same method and carries the original caller's identity. If forwarding fails before the request was
  * sent, the call is refused with {@link Refusal#NOT_OWNER}.
  *
- * <p>Before this gateway relays a reply or a refusal, it ensures that later reads include the state on which the owner
- * based it (R1). See {@link io.rollcall.server.registry.ReadBarrier#beforeAnswering}.
+ * <p>A client may read from this gateway right after its write, and must then see that write (R1). Before this gateway
+ * relays a reply or a refusal, it therefore ensures that later reads include the state on which the owner based its
+ * response. See {@link io.rollcall.server.registry.ReadBarrier#beforeAnswering}.
  *
  * <p>This interceptor runs immediately before the service, so the messages that it receives are already parsed.
  *

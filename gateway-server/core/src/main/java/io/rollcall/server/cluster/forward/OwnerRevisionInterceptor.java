@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * can wait for that revision without parsing the reply (R1). A refusal also gets the revision, because it may reveal a
  * change, such as the end of a session.
  *
- * <p>Attach this interceptor to a service. The interceptors of a port receive requests that are not parsed yet.
+ * <p>Attach this interceptor to a service, not to the whole port. It reads the request, and the port's interceptors run
+ * before the request has been parsed.
  */
 public record OwnerRevisionInterceptor(Registry registry) implements ServerInterceptor {
     private static final Metadata.Key<byte[]> REVISION =
@@ -67,8 +68,9 @@ public record OwnerRevisionInterceptor(Registry registry) implements ServerInter
                 super.close(status, withRevision(trailers));
             } else if (status.getCause() instanceof RefusedException refused
                     && refused.refusal().code() != Refusal.Code.UNAVAILABLE) {
-                // Convert the refusal here, because RefusalInterceptor would replace the trailers. An UNAVAILABLE
-                // refusal reveals no change, and its retry should not be delayed.
+                // Convert the refusal to a status here, because RefusalInterceptor would discard the revision when it
+                // replaces the trailers. An UNAVAILABLE refusal is excluded: it reveals no change, and waiting for a
+                // revision would only delay its retry.
                 StatusRuntimeException converted = RefusalStatus.of(refused);
                 super.close(converted.getStatus(), withRevision(Objects.requireNonNull(converted.getTrailers())));
             } else {

@@ -132,7 +132,8 @@ public final class PeerForwarding implements Forwarding {
     }
 
     private void checkPeers() {
-        // This order matters: peers close the links of a gateway that has lost etcd, and the check reopens them.
+        // Check the links first. If this gateway has lost etcd, its peers close its links, and the check reopens them
+        // in time for the comparison.
         network.checkPeers();
         replicas.compareIfOverdue(network.links());
     }

@@ -9,8 +9,9 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 
 /**
- * Refuses a forwarded write with {@code NOT_OWNER} if this gateway does not serve the caller's namespace. The
- * forwarding gateway then retries the write until the namespace's record has reached this gateway.
+ * Refuses a forwarded write with {@code NOT_OWNER} if this gateway does not serve the caller's namespace. That happens
+ * when a new namespace's record has reached the forwarding gateway but not yet this one. The forwarding gateway retries
+ * the write until the record has arrived.
  */
 public record ServedNamespaceInterceptor(Registry registry) implements ServerInterceptor {
 

@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks the gateways that were members of the gateway cluster and no longer run, and raises an alarm about them. Each
- * gateway keeps a copy of its membership record in a key without a lease, so all gateways find the same absent ones.
+ * Tracks the gateways that were members of the gateway cluster and no longer run, and raises an alarm about them. A
+ * gateway's membership record disappears with its etcd lease. Each gateway therefore also writes a copy to a key
+ * without a lease, from which all other gateways can determine that it is absent.
  *
  * <ul>
  * <li>A <b>lost</b> gateway disappeared without a graceful shutdown. It raises the alarm immediately.
@@ -94,7 +95,10 @@ public final class AbsentGateways {
                 .toList();
     }
 
-    /** Includes this gateway, whose own membership record is missing at startup and after its etcd lease expires. */
+    /**
+     * Returns the IDs of the running gateways. The result always includes this gateway, although its own membership
+     * record is missing at startup and after its etcd lease has expired.
+     */
     private Set<String> runningIds() {
         return Stream.concat(
                         Stream.of(membership.self()), membership.all().stream().map(Member::id))
@@ -102,7 +106,8 @@ public final class AbsentGateways {
     }
 
     private boolean isObsolete(Member absent) {
-        // Gateways that ran at the same time can have the same address, such as localhost behind a proxy on each host.
+        // A gateway counts as replaced only if the other one started after it had stopped. Two gateways that ran at the
+        // same time can have the same address, such as localhost behind a proxy on each host.
         boolean isReplaced = membership.all().stream()
                 .anyMatch(other ->
                         other.nodes().equals(absent.nodes()) && other.since().isAfter(absent.at()));
@@ -119,7 +124,8 @@ public final class AbsentGateways {
         ByteString key = keys.lastRecord(record.gateway().id());
         boolean isDeleted = etcd.writeIf(key, record.modRevision(), Requests.delete(key));
         if (isDeleted) {
-            // The administrator's next page may be rendered before the watch event arrives.
+            // Update the local copy now, because the administrator's next page may be rendered before the watch reports
+            // the deletion.
             records.remove(key, record);
         }
         return isDeleted;

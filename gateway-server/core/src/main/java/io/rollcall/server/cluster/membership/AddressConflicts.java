@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Refuses a peer address that cannot be right, judging by the addresses of the running gateways. That is the case if
- * another gateway advertises the same address, or if the address is a loopback address and another gateway runs on
- * another machine. The methods may block, and throw {@link IllegalArgumentException} to refuse the address.
+ * Compares this gateway's peer address with those of the running gateways, and refuses it if they could not reach this
+ * gateway there. That is the case if another gateway advertises the same address, or if the address is a loopback
+ * address and another gateway runs on another machine.
+ *
+ * <p>The methods may block, and throw {@link IllegalArgumentException} to refuse the address.
  */
 public record AddressConflicts(Membership membership, LocalNetwork network, Ticker ticker) {
     /** A gateway that is running republishes its record within this time. */

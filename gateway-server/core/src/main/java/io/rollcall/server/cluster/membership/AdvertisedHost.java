@@ -43,7 +43,10 @@ public record AdvertisedHost(String name, AdvertisedPorts ports) {
         return new AdvertisedHost(name, config.get(Setting.ADVERTISE_PORTS));
     }
 
-    /** Chooses the host without checking it, because a standalone gateway needs no reachable one. May block. */
+    /**
+     * Chooses the host without checking that other machines can connect to it, which a standalone gateway does not
+     * need. May block on DNS lookups.
+     */
     public static String chooseName(GatewayConfig config, LocalNetwork network) {
         String listening = config.get(Setting.HOST);
         return config.get(Setting.ADVERTISE_HOST)

@@ -14,15 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ensures that only one process at a time acts under a gateway id, even if a data directory was copied. The lock is an
- * etcd key. A process uses an etcd lease only after it has attached that key to the lease, so the lock is lost together
- * with the process's slots and membership record. Immutable.
+ * Ensures that only one process at a time acts under a gateway id, even if a data directory was copied. Immutable.
+ *
+ * <p>The lock is an etcd key, which a process attaches to its etcd lease before it uses that lease for anything else.
+ * When the lease expires or is revoked, the process therefore loses the lock together with its slots and its membership
+ * record.
  *
  * @param directory the {@linkplain io.rollcall.server.store.DataDirectory#fingerprint fingerprint} of the data
  *     directory that this process has locked, or an empty string if it is unknown
  */
 public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String directory, EtcdStore.TimeSource time) {
-    /** The remedy for a copied data directory. A new id alone would leave the copy with the original's audit log. */
+    /**
+     * The remedy for a copied data directory. Changing only the ID is not enough, because the copy would keep the
+     * original's audit log.
+     */
     public static final String REMEDY = "give the copy an empty data-dir, so that it gets its own id and audit log";
 
     private static final Logger log = LoggerFactory.getLogger(GatewayIdLock.class);
@@ -41,11 +46,15 @@ public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String dir
     /**
      * Waits at startup until no other process uses the id.
      *
-     * <p>A holder that ran in this very data directory has exited, because this process has locked the directory. Its
-     * lease is revoked immediately. Any other holder may be running, so this method only observes it: either its lease
-     * expires, or it updates its membership record, which a running gateway does every five seconds.
+     * <p>If the lock's holder ran in this same data directory, it must have exited, because this process has locked the
+     * directory. Its lease is then revoked immediately.
      *
-     * <p>Neither way marks the holder's slots as cleanly released, so their next owners extend the node leases (T1).
+     * <p>A holder from another directory may still be running, so this method waits for one of two events. If the
+     * holder's lease expires, the ID is free. If the holder updates its membership record, as a running gateway does
+     * every five seconds, this method throws.
+     *
+     * <p>Whether the holder's lease is revoked or expires, its slots are not marked as cleanly released. Their next
+     * owners therefore extend the nodes' leases, as after any crash (T1).
      *
      * @throws IOException if the holder is running; the message explains what to do
      */

@@ -141,7 +141,9 @@ public final class GatewayLease {
         long sent = ticker.read();
         long id = etcd.grant(ttl.toSeconds());
         unconfirmed = id;
-        isIdInUse = false; // If the outcome remains unknown, the next attempt must not wait for this very lease.
+        // The next call may fail although it has attached the lock to the new lease. Clear the flag first, so that the
+        // next tick revokes that lease instead of waiting for it to expire.
+        isIdInUse = false;
         if (!idLock.tryAcquire(id)) {
             isIdInUse = true;
             revokeUnconfirmed();

@@ -70,8 +70,8 @@ public final class Membership implements KeyListener {
     }
 
     /**
-     * Returns whether another gateway has started at a gateway's peer address since that gateway last published its
-     * record. The record of a crashed gateway remains until its lease expires.
+     * Returns whether a newer gateway has started at this member's peer address since the member last published its
+     * record. The member must then have crashed, although its record remains until its lease expires.
      */
     boolean isReplaced(Member member) {
         for (RunningGateway other : running.values()) {

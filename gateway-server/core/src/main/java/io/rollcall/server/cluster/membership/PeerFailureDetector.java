@@ -33,8 +33,10 @@ public record PeerFailureDetector(
     private static final long SECOND_PROBE_DELAY_MILLIS = 200;
 
     /**
-     * Probes a gateway's peer port after a connection to it was lost. That gateway must have responded on the
-     * connection, because a refusal at a wrongly advertised address is no evidence about the gateway. Does not block.
+     * Probes a gateway's peer port after a connection to it was lost. Does not block.
+     *
+     * <p>Call this method only if the gateway had responded on that connection. An address that has never worked may
+     * have been advertised wrongly, so a refused connection there does not show that the gateway has exited.
      */
     public void onDisconnect(String gateway, HostPort address) {
         background.execute(() -> revokeIfDead(gateway, address));
@@ -56,7 +58,10 @@ public record PeerFailureDetector(
         }
     }
 
-    /** A host name may have several addresses, and a running gateway need not listen on all of them. */
+    /**
+     * Returns whether the peer's port refuses connections. A host name may have several addresses, and a running
+     * gateway need not listen on all of them, so every address is tried.
+     */
     private boolean refusesConnections(HostPort peer) {
         boolean isRefused = false;
         for (InetAddress address : network.resolve(peer.host())) {

@@ -56,8 +56,8 @@ public final class OwnershipLoop {
     }
 
     /**
-     * Renews the etcd lease until {@link #join} is called. Loading the registry can take longer than the lease's TTL,
-     * and a copy of this gateway could then take its id.
+     * Renews the etcd lease until {@link #join} is called. Loading the registry can take longer than the lease's TTL.
+     * If the lease expired in that time, a gateway with a copy of this data directory could take this gateway's ID.
      */
     public void keepLeaseUntilJoin() {
         startupRenewals = timer.scheduleWithFixedDelay(this::renewLease, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);

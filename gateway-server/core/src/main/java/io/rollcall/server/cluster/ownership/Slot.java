@@ -192,7 +192,9 @@ final class Slot {
         return ownership == null ? 0 : ownership.number();
     }
 
-    /** Returns whether this gateway owns the slot, under a lease that it may still rely on. */
+    /**
+     * Returns whether this gateway owns the slot, and has renewed its etcd lease recently enough to act as the owner.
+     */
     synchronized boolean isOwned(long now) {
         return ownership != null && ownership.covers(now);
     }

@@ -38,8 +38,11 @@ final class SlotAssignment {
     }
 
     /**
-     * Returns how long this gateway waits for higher-ranked gateways to claim a vacant slot. If it should yield, it waits
-     * an additional lease TTL, so that a short delay elsewhere does not leave the slot with an owner that cannot write.
+     * Returns how long this gateway waits before it claims a vacant slot, so that higher-ranked gateways can claim the
+     * slot first.
+     *
+     * <p>If this gateway cannot write its audit log but another one can, it waits for an additional lease TTL.
+     * Otherwise, a short delay at the other gateway would leave the slot with an owner that refuses all changes.
      */
     Duration waitBeforeClaiming(int slot) {
         // If this gateway is not yet eligible to own slots, it waits as if it ranked below all eligible gateways.
@@ -47,7 +50,10 @@ final class SlotAssignment {
         return shouldYield() ? wait.plus(rules.ttl()) : wait;
     }
 
-    /** Returns whether this gateway should hand all slots over immediately, because only others can write. */
+    /**
+     * Returns whether this gateway should hand over all its slots immediately, because it cannot write its audit log
+     * and another gateway can.
+     */
     boolean shouldYield() {
         return self().filter(Member::cannotWrite).isPresent()
                 && !candidates.stream().allMatch(Member::cannotWrite);

@@ -216,7 +216,8 @@ public final class SlotClaimer implements CommitFence, KeyListener {
                 Optional<Update> update = slots.get(slot).claimUpdate(now, assignment.waitBeforeClaiming(slot));
                 update.ifPresent(updates::add);
                 if (update.isPresent() && assignment.shouldYield()) {
-                    // No other gateway claimed the slot, so another handover would only leave it vacant again.
+                    // This gateway cannot write, but no other gateway has claimed the slot. Postpone the next handover,
+                    // which would only leave the slot vacant again.
                     nextYieldAt = now + rules.rebalanceDelay().toNanos();
                 }
             }

@@ -81,7 +81,11 @@ public final class Takeovers implements KeyListener {
         slots.put(value.getKey(), new SlotState(owner, owner.isEmpty() ? cause : null, value.getModRevision()));
     }
 
-    /** etcd deletes a lease's keys in sorted order, so a failed owner's membership record is gone before its claims. */
+    /**
+     * Returns why an owner has lost a slot, or null if the owner was this gateway. An owner that still has its
+     * membership record has handed the slot over. If its lease had expired or been revoked instead, the record would
+     * already be gone, because etcd deletes a lease's keys in sorted order and the record sorts before the claims.
+     */
     private @Nullable Cause causeOfLoss(String owner) {
         if (owner.equals(membership.self())) {
             return null;

@@ -88,7 +88,10 @@ final class GatewayIdCheck implements ServerInterceptor {
         };
     }
 
-    /** Describes the gateway that was last reached at the peer's address, unless that was the peer. */
+    /**
+     * Describes the gateway that last answered at the peer's address, if that was not the peer. Returns empty
+     * otherwise.
+     */
     Optional<String> reachedInsteadOf(PeerAddress peer) {
         return Optional.ofNullable(reached.get(peer))
                 .map(other -> other.equals(self) ? "this gateway itself" : "gateway " + other);

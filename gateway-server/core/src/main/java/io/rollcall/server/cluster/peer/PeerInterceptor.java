@@ -26,8 +26,8 @@ import javax.net.ssl.SSLSession;
  * running in the shared store. Every call and every stream message is checked, so a revoked gateway loses access
  * immediately.
  *
- * <p>Only the {@link ReplicaComparison} admits a gateway that is not registered, because the gateways that need this
- * service have lost etcd, and their registration expires.
+ * <p>The {@link ReplicaComparison} service is an exception, and also admits a gateway that is not registered. A gateway
+ * calls that service when it has lost etcd, and in that situation its registration expires.
  */
 final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<PeerTrust.Peer> PEER = Attributes.Key.create("rollcall-peer");

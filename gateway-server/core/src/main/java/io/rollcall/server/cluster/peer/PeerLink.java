@@ -131,7 +131,10 @@ public final class PeerLink implements AutoCloseable {
                 .latestChanges(LatestChangesRequest.getDefaultInstance(), polled(onReply));
     }
 
-    /** Receives the reply to a request that is repeated periodically, so a failure needs no further handling. */
+    /**
+     * Returns the observer for a request that is repeated periodically. A failure is only logged, because the next
+     * request follows soon.
+     */
     private static <R> StreamObserver<R> polled(Consumer<R> onReply) {
         return new StreamObserver<>() {
             @Override

@@ -37,7 +37,7 @@ public final class PeerLinks implements AutoCloseable {
 
     /** This gateway's view of which gateways are running and which one owns each namespace. */
     public interface Peers {
-        /** Returns the owner of a namespace, or empty if the owner is unknown, is this gateway or does not serve it. */
+        /** Returns the owner of a namespace, or empty if the owner is unknown or is this gateway. */
         Optional<PeerAddress> ownerOf(NamespaceName namespace);
 
         /** Returns the other gateways that accept connections from peers. */
@@ -111,7 +111,10 @@ public final class PeerLinks implements AutoCloseable {
         }
     }
 
-    /** Returns the number of peers that currently respond on an open link, or the number of the remaining peers. */
+    /**
+     * Returns the number of peers that currently respond on an open link. If {@code isReachable} is false, returns the
+     * number of peers that do not.
+     */
     public long count(boolean isReachable) {
         Set<PeerAddress> peers = directory.others();
         synchronized (this) {

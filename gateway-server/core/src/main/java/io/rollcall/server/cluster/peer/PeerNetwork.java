@@ -64,7 +64,8 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
         Ticker ticker = base.ticker();
         this.host = config.get(Setting.HOST);
         this.port = config.get(Setting.PEER_PORT);
-        // A peer that has exited leaves the gateway cluster after one TTL of its etcd lease, so it is never reported.
+        // Wait for two TTLs before a peer counts as unreachable. A peer that has exited leaves the gateway cluster
+        // after one TTL of its etcd lease, and so never raises the alarm.
         this.unreachableTimeout = config.get(Setting.CLUSTER_LEASE_TTL).multipliedBy(2);
         this.directory = directory;
         this.alarms = reports.alarms();

@@ -191,7 +191,10 @@ public final class PeerPortTls {
         return refusals.get(address) == Reason.CERTIFICATE_REVOKED;
     }
 
-    /** Returns the SPIFFE ID of the gateway that was last reached at the peer's address, unless that was the peer. */
+    /**
+     * Returns the SPIFFE ID of the gateway that last answered at the peer's address, if that was not the peer. Returns
+     * empty otherwise.
+     */
     Optional<String> reachedInsteadOf(PeerAddress peer) {
         return Optional.ofNullable(otherGateways.get(Map.entry(peer.id(), peer.address())));
     }

@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 public final class OwnCertificates {
     private static final Logger log = LoggerFactory.getLogger(OwnCertificates.class);
 
-    /** These names let an administrator connect on the gateway's machine, or through a tunnel. */
+    /**
+     * The names that the server certificate always has, so that an administrator can connect on the gateway's machine
+     * or through a tunnel.
+     */
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
     private final GatewayConfig startupConfig;
@@ -154,7 +157,10 @@ public final class OwnCertificates {
                 .toList();
     }
 
-    /** Returns empty for a host at which no client can reach the gateway, such as a wildcard address. */
+    /**
+     * Returns the form of a host that goes into the certificate, or empty if no client can reach the gateway at that
+     * host, as with a wildcard address.
+     */
     private static Optional<String> certificateName(String host) {
         try {
             return Optional.of(Host.connectable(host).toLowerCase(Locale.ROOT).replaceFirst("(\\.|%.*)$", ""));
@@ -163,7 +169,10 @@ public final class OwnCertificates {
         }
     }
 
-    /** The name only has to stay the same until a restart. Gateways on one machine may share it. */
+    /**
+     * Returns the SPIFFE ID for the peer certificate. The ID must not change while the gateway runs, but it need not be
+     * unique, so gateways on one machine may share it.
+     */
     private String peerId() {
         return "spiffe://" + startupConfig.get(Setting.TRUST_DOMAIN) + "/ns/gateway/gateway/"
                 + advertisedHost.replaceAll("[^A-Za-z0-9._-]", "-");

@@ -13,14 +13,20 @@ final class FreshnessMonitor {
     private static final String EFFECT =
             "this gateway reports its state as stale, and refuses all requests if another" + " gateway has newer state";
 
-    /** After an outage or a pause, the watches need a moment to catch up, which is no reason for an alarm. */
+    /**
+     * The number of probes for which the state may stay stale without an alarm. After an outage or a pause, the watches
+     * normally need a moment to catch up.
+     */
     private static final int CATCH_UP_PROBES = 8;
 
     private final ReplicaFreshness freshness;
     private final BooleanSupplier isReplicating;
     private final Alarms alarms;
 
-    /** The first error of the current outage, or null. Later errors would change the alarm, and so be logged. */
+    /**
+     * The first error of the current outage, or null if there is no outage. The alarm keeps showing this error, because
+     * every change of the alarm's text would be logged.
+     */
     private @Nullable String failure;
 
     private long laggingProbes;

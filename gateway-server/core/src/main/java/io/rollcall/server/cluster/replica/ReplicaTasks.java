@@ -14,11 +14,17 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs this package's tasks. Each has its own thread, because it can block for seconds and must not delay another. */
+/**
+ * Runs the background tasks that check this gateway's replica against etcd. Each task has its own thread, because it
+ * can block for seconds and must not delay the others.
+ */
 public final class ReplicaTasks implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaTasks.class);
 
-    /** A fixed interval limits the load that callers can put on etcd. */
+    /**
+     * How often the revisions that reads are waiting for are checked against etcd. Checking at a fixed interval,
+     * instead of for each read, limits the load that callers can put on etcd.
+     */
     private static final Duration POSITION_INTERVAL = Duration.ofMillis(500);
 
     private final SharedTimer probeTimer = new SharedTimer("gateway-etcd-probe");
@@ -46,7 +52,10 @@ public final class ReplicaTasks implements Closeable {
         seenState.start();
     }
 
-    /** Releases the reads that wait for a revision that etcd does not have, such as one lost in a restore (R1). */
+    /**
+     * Releases the reads that wait for a revision that even etcd does not have, for example because it was lost in a
+     * restore. That revision would never arrive (R1).
+     */
     private void verifyPositions(NamespaceRegistry namespace) {
         try {
             namespace.barrier().verifyPositions(() -> store.readRevision(namespace.name()));
