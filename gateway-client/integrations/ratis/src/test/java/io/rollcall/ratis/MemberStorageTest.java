@@ -2,6 +2,7 @@ package io.rollcall.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -26,6 +27,17 @@ class MemberStorageTest {
     @Test
     void theGroupId_neverChanges_becauseItNamesExistingDirectories() {
         assertThat(GROUP).isEqualTo("51408052-7ecc-3fe5-a4f8-ed42a4b11723");
+    }
+
+    @Test
+    void theStoredFormatOfThePeers_isRead() throws IOException {
+        create("ready");
+        Files.writeString(dir.resolve("rollcall-peers"), "self=n1-5f0c81d2\nn2-0a1b2c3d=10.0.0.2\\:5000\n");
+
+        MemberStorage storage = open("alpha", 1);
+
+        assertThat(storage.self()).hasToString("n1-5f0c81d2");
+        assertThat(storage.addresses()).containsExactly(entry(RaftPeerId.valueOf("n2-0a1b2c3d"), "10.0.0.2:5000"));
     }
 
     @Test

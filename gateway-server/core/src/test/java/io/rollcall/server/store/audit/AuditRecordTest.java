@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.testing.StoredFixtures;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the record format, which third parties must be able to verify without Rollcall. */
@@ -29,6 +31,14 @@ class AuditRecordTest {
             assertThat(read.head()).isEqualTo(new ChainHead(17, AuditRecord.hashOf(line)));
             assertThat(read.prev()).isEqualTo("ab".repeat(32));
         });
+    }
+
+    @Test
+    void theStoredNamesOfEventsAndCategories_matchTheFixture() {
+        Stream<String> events = Stream.of(AuditEvent.Kind.values()).map(kind -> "event " + kind.logName());
+        Stream<String> categories = Stream.of(AuditEvent.Category.values()).map(category -> "category " + category);
+
+        assertThat(Stream.concat(events, categories)).hasSameElementsAs(StoredFixtures.lines("audit.txt"));
     }
 
     @Test
