@@ -144,10 +144,11 @@ function draw(redrawAll) {
   const fleet = JSON.parse(source);
   redrawAll ||= readyColor !== getComputedStyle(symbol('ready')).color;
   readyColor = getComputedStyle(symbol('ready')).color;
-  const isResized = size !== sizeFor(fleet.cells);
+  // On a namespace's page, the map is in a narrow column, so use the cell size of a map with six times the nodes.
+  const newSize = sizeFor(fleet.cells * (document.querySelector('.fleet.single') ? 6 : 1));
+  const isResized = size !== newSize;
   if (redrawAll || isResized) {
-    // On a namespace's page, the map is in a narrow column, so use the cell size of a map with six times the nodes.
-    size = sizeFor(fleet.cells * (document.querySelector('.fleet.single') ? 6 : 1));
+    size = newSize;
     sprites = new Map();
   }
   const names = new Set(fleet.groups.map((group) => group.name));
