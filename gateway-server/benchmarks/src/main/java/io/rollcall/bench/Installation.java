@@ -45,8 +45,7 @@ final class Installation {
     private final int consolePort = ServerProcess.freePort();
     private final int enrollPort = ServerProcess.freePort();
     private final List<KeyPair> keys = new ArrayList<>();
-    private String apiToken;
-    private int changes;
+    private final String apiToken;
 
     Installation(Build build, Path scratch) throws Exception {
         this.build = build;
@@ -83,13 +82,7 @@ final class Installation {
         return start(List.of("--data-dir=" + PrefilledStore.copy(dir.resolve("data"), dir)));
     }
 
-    /** Sends a request to the administration API. Every 100 requests, it switches to a new API token. */
     private JsonNode administer(String path, Map<String, ?> body) throws IOException {
-        if (++changes % 100 == 0) {
-            Map<String, ?> next = Map.of(
-                    "name", "bench-" + changes, "role", "administrator", "all_namespaces", true, "lifetime", 86400);
-            apiToken = administer("/api-tokens", next).path("secret").asText();
-        }
         return post(
                 consolePort,
                 "/api/v1" + path,
