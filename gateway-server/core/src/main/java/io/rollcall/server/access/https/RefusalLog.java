@@ -33,7 +33,7 @@ final class RefusalLog {
         log.atWarn()
                 .addKeyValue("namespace", caller.soleNamespace())
                 .log(
-                        "Refused an HTTPS request from {} because the user or the namespace exceeded a limit"
+                        "Refused an HTTPS request from {} because the user or its tenant exceeded a limit"
                                 + " ({} such requests refused since startup)",
                         caller.user(),
                         countSoFar);
