@@ -1,15 +1,17 @@
 # shellcheck shell=bash
-# Functions that the recipes share. A recipe only defines its functions when it is sourced, so that RecipeFunctionsIT
-# can call them without a server.
+# Functions that the recipes share. If a recipe is sourced instead of executed, it defines its functions and runs no
+# command, so that RecipeFunctionsIT can call them without a server.
 
 # The files of the cluster's CA. Both are empty in an adopted cluster.
 export CLUSTER_CA=${ROLLCALL_TLS:+$ROLLCALL_TLS/ca.pem} MEMBER_PEM=${ROLLCALL_TLS:+$ROLLCALL_TLS/member.pem}
 
-# The supervisor stops for good after a refusal (EX_CONFIG), and is restarted after any other failure.
+# Both functions exit with a message. After refuse (status 78, EX_CONFIG), the service stays stopped until an operator
+# starts it. After retry_later, as after any other failure, the service manager restarts it.
 refuse() { echo "$*" >&2 && exit 78; }
 retry_later() { echo "$*" >&2 && exit 75; }
 
-# The supervisor takes any file for data, even a placeholder in a mount point.
+# To the supervisor, any file in the directory counts as data, even a placeholder in an empty mount point. Each recipe
+# therefore looks for its server's own files, and calls this function if they are missing.
 refuse_missing_data() {
   refuse "this member's data is missing from $data; mount it. If it is lost, run 'rollcall volume rejoin'."
 }
@@ -35,8 +37,9 @@ retry_join() {
 # Sets the variable data for a command that the supervisor runs.
 use_supervised_volume() { data=${ROLLCALL_DATA:?is set by \"rollcall run --volume\"}; }
 
-# Prints the user who controls a volume. A mount point often belongs to root, so that is the owner of its data. Root
-# also defers to anyone who owns a file in the volume, or a directory or link on the way to it.
+# Prints the user who controls a volume. That is the owner of its directory "data", because the mount point itself often
+# belongs to root. If root runs this function, it prints any other user who owns a file in the volume, or a directory or
+# link on the path to it, because that user could change what root would run.
 volume_user() {
   local path=$1 owners
   [[ $path == /* ]] || path=$PWD/$path
@@ -45,8 +48,9 @@ volume_user() {
   awk -v user=root '$1 != "root" { user = $1 } END { print user }' <<<"$owners"
 }
 
-# use_stopped_volume VOLUME [OPTION]...: sets the variable data for an operator's command "position". That command starts
-# the server on files that the server's user controls, so no other user may run it, least of all root.
+# use_stopped_volume VOLUME [OPTION]...: sets the variable data when an operator runs the command "position". That
+# command starts the server on the volume's files, so their owner could make it run any code. Only that owner may
+# therefore run the command; in particular, root may not.
 use_stopped_volume() {
   local user volume
   [[ ${1:-} && -d $1/data ]] || refuse "expected a volume whose directory data this user can read: $0 position VOLUME"
@@ -60,15 +64,16 @@ use_stopped_volume() {
 
 # --- Addresses
 
-# The supervisor may need a proxy to reach the gateway, and the recipe inherits those variables. Programs that honor them
-# would also send their connections to the members through that proxy.
+# The supervisor may need a proxy to reach the gateway, and the recipe inherits its proxy variables. Unset them, or the
+# server and its tools would also connect to the other members through that proxy.
 ignore_proxy() { unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY; }
 
 bracketed() { if [[ $1 == *:* ]]; then echo "[$1]"; else echo "$1"; fi; }
 is_loopback() { grep -Eiq '^(127\.[0-9.]+|::1|(.*\.)?localhost(\.localdomain)?\.?)$' <<<"$1"; }
 peer_hosts() { tr , '\n' <<<"$ROLLCALL_PEERS" | sed 's/:[0-9]*$//' | tr -d '[]'; }
 
-# Prints the IP addresses of a host, if any. Omits those of a name that other machines cannot use.
+# Prints the IP addresses of a host, if any. If the host is a name other than localhost, its loopback and link-local
+# addresses are omitted, because other machines cannot use them.
 resolve() {
   if [[ $1 == *:* || $1 != *[!0-9.]* ]]; then
     echo "$1"
@@ -83,7 +88,8 @@ resolve() {
 advertised_ips() {
   local entry
   resolve "$ROLLCALL_HOST" | grep . && return
-  # Only an entry in the file is permanent. systemd resolves the machine's name to 127.0.0.2 until the network is up.
+  # The name has no usable address. If /etc/hosts is the cause, an operator must act. Any other cause may be temporary:
+  # systemd, for example, resolves the machine's own name to 127.0.0.2 until the network is up.
   if entry=$(getent -s files ahosts "$ROLLCALL_HOST"); then
     refuse "/etc/hosts maps $ROLLCALL_HOST to ${entry%% *}, which other machines cannot reach;" \
       "correct that entry, or put an IP address in --address"
@@ -91,7 +97,8 @@ advertised_ips() {
   retry_later "cannot resolve $ROLLCALL_HOST to an address that other machines can reach; check DNS and --address"
 }
 
-# local_ips IPS: prints those that this machine has, or exits. Without iproute2, the server reports a missing address.
+# local_ips IPS: prints those of the addresses that this machine has, and exits if it has none. If the command "ip" is
+# not installed, it prints all of them, and the server itself reports an address that it cannot bind.
 local_ips() {
   local ip
   for ip in $1; do
@@ -105,7 +112,8 @@ listen_ips() {
   ips=$(advertised_ips) && local_ips "$ips"
 }
 
-# A cluster is either on one machine's loopback addresses or on a network.
+# Keeps a node from joining if it has a loopback address and the members do not, or the reverse. They could not all
+# reach each other.
 require_same_network() {
   local peer
   [[ $ROLLCALL_ROLE == join && $ROLLCALL_PEERS ]] || return 0

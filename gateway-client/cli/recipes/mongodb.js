@@ -3,7 +3,7 @@
 
 const env = process.env;
 
-/** Ends the call with the status that requires an operator. */
+/** Exits with the status 78, after which the service stays stopped until an operator starts it. */
 function refuse(reason) {
   print(reason);
   quit(78);
@@ -42,7 +42,7 @@ function requireOwnSet(setId) {
 function planMembers(members, hello, settings) {
   const isJoining = env.ROLLCALL_ROLE === "join";
   const atAddress = members.find(it => it.host === (hello.me ?? ownHost()));
-  // The member of an adopted set has no tag yet, but its server knows under which address the set lists it.
+  // A member of an adopted replica set has no tag yet. Recognize it by the address that its server reports in hello.me.
   const isAdopting = !isJoining && hello.me && !atAddress?.tags.rollcall;
   const own = members.find(isOwn) ?? (isAdopting ? atAddress : undefined);
   if (atAddress && atAddress !== own) refuseAddressOf(atAddress);
@@ -99,7 +99,10 @@ function requireCommitted(primary) {
   if (!reply.commitmentStatus) throw new Error("a majority has not committed the member list yet");
 }
 
-/** The set survives the loss of another member only once this one votes. replSetGetConfig hides whether it does. */
+/**
+ * Throws until this member has a vote, because until then it does not help the replica set survive the loss of another
+ * member. replSetGetConfig hides a pending vote, so this function reads the stored configuration.
+ */
 function requireVote(primary) {
   const stored = primary.getSiblingDB("local").system.replset.findOne();
   if (stored.members.find(isOwn).newlyAdded) throw new Error("the member has no vote until it has copied the data");
@@ -108,7 +111,10 @@ function requireVote(primary) {
 
 // --- Changing the membership
 
-/** While a member is being replaced, this file keeps its priority and its tags. */
+/**
+ * A node that has lost its data is removed from the replica set and added again. This file keeps its priority and tags
+ * in between.
+ */
 const settingsFile = env.ROLLCALL_DATA + "/../rollcall-mongodb-member";
 
 /** If two nodes change the configuration at once, MongoDB refuses the outdated version, and that node retries. */
@@ -152,7 +158,10 @@ function check() {
   reportState(hello);
 }
 
-/** An empty server would inherit the vote of its earlier member, and could elect a member that lacks committed writes. */
+/**
+ * Removes the member that this node was before it lost its data. The empty server would otherwise inherit that member's
+ * vote, and could help to elect a primary that lacks committed writes.
+ */
 function removeEarlierMember() {
   const {primary, set} = openPrimary(env.ROLLCALL_PEERS);
   const other = set.members.find(it => it.host === ownHost() && !isOwn(it));

@@ -31,16 +31,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the {@link ClusterCa} to a member that lacks it, through the nodes' metadata (S5). The requester publishes a
- * public key whose private key exists only in its memory. Each member then publishes the CA as a JWE for that key
- * (RFC 7518 §4.6), until the request disappears. The gateway authenticates the authors, but stores only ciphertext.
- * Requests and replies count only if their author is in this node's {@code --members}.
+ * Passes the {@link ClusterCa}, including its private key, to a member that lacks it (S5). The exchange uses the nodes'
+ * metadata at the gateway:
+ *
+ * <ol>
+ *   <li>The requester publishes a public key, whose private key exists only in its memory.
+ *   <li>Each member that has the CA publishes it as a JWE for that key (RFC 7518 §4.6), until the request disappears.
+ * </ol>
+ *
+ * <p>The gateway authenticates the author of each message, but stores only ciphertext. A node ignores requests and
+ * replies from nodes outside its {@code --members}.
  */
 final class CaHandover {
     static final String REQUEST = SupervisorStatus.CA_REQUEST_KEY;
     static final String REPLY = SupervisorStatus.PREFIX + "ca-reply-";
 
-    /** Requesters take turns, so that none can block the others or exhaust this node's write quota. */
+    /**
+     * A member answers one request at a time, and moves on to the next requester after this long. A single requester
+     * therefore cannot block the rest, or exhaust this node's write quota by changing its key.
+     */
     static final Duration TURN = Duration.ofSeconds(3);
 
     /** The gateway's limit for one metadata value. */

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The part of {@link MemberRules} that chooses the CA of a node whose volume does not prove which one to use (S5). */
+/**
+ * The part of {@link MemberRules} that finds out from the other members which CA the cluster uses (S5). A node needs
+ * this if it is joining, or if its CA's file is missing.
+ */
 final class CaRules {
     private static final String ANY_HOLDER =
             "a member that has the cluster's CA; if all have lost rollcall-ca.pem, read 'rollcall volume recover --help'";
@@ -28,7 +31,7 @@ final class CaRules {
         if (idsByCa.isEmpty()) {
             return waitFor(state, ANY_HOLDER);
         }
-        // The members differ while an operator replaces the CA, or if one of them makes a false claim.
+        // The members publish different CAs while an operator replaces the CA, or if one of them lies.
         if (idsByCa.size() > 1) {
             String groups = idsByCa.values().stream().map(List::toString).collect(Collectors.joining(" and "));
             return waitFor(
@@ -40,7 +43,8 @@ final class CaRules {
         if (used.equals(SupervisorStatus.NO_CA)) {
             return followAdoptedMembers(state, ownCa);
         }
-        // A member ignores the request of a node that it does not list, and the wait would not show why.
+        // A member ignores a request for the CA from a node outside its --members. Name such a member in the message,
+        // so that the operator sees why the CA does not arrive.
         String event = peers.members(state.cluster())
                 .filter(peer -> peer.omits(self))
                 .findFirst()
@@ -49,7 +53,10 @@ final class CaRules {
         return new Outcome(state, event, used);
     }
 
-    /** The claim that the cluster has no CA may be false, so it never turns off TLS on a volume that has used it. */
+    /**
+     * Handles members that claim to use no CA, as in an adopted cluster. The claim may be false, so only a node that
+     * has never been ready and has no CA accepts it. A volume that has used TLS never turns it off.
+     */
     private static Outcome followAdoptedMembers(VolumeState state, String ownCa) {
         if (state.phase().keepsData()) {
             return waitFor(state, ANY_HOLDER);

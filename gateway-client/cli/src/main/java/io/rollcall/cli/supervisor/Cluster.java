@@ -5,13 +5,17 @@ import java.util.regex.Pattern;
 /**
  * The cluster that a volume's data belongs to. An ID that is not known yet is empty.
  *
- * @param id a random ID. The epoch does not identify the cluster, because a reinstalled gateway repeats epochs.
+ * @param id a random ID that the supervisor assigns. The epoch alone does not identify the cluster, because a
+ *     reinstalled gateway counts epochs from 1 again.
  * @param serverId the server's own ID for the cluster, which distinguishes adopted clusters and restored data
  */
 record Cluster(long epoch, String id, String serverId) {
     static final Cluster NONE = new Cluster(0, "", "");
 
-    /** The form of both IDs. Scripts receive them, and other nodes can publish any text. */
+    /**
+     * The valid form of both IDs. An ID can come from another node's metadata, which may hold any text, and is passed
+     * to the recipe's scripts.
+     */
     static final Pattern ID = Pattern.compile("[\\w.:-]{0,64}");
 
     boolean contradicts(Cluster other) {

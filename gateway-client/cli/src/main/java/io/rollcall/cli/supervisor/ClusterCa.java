@@ -31,8 +31,8 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * The CA with which the members of one cluster authenticate each other (S5). It is independent of the node credentials,
- * which can expire while the gateway is down. Each member has these files on its volume:
+ * The CA with which the members of one cluster authenticate each other (S5). The members do not use their Rollcall
+ * credentials for this, because those can expire while the gateway is down. Each member has these files on its volume:
  *
  * <pre>
  *   rollcall-ca.pem             the CA. Its first key signs, and all of its certificates are trusted.
@@ -43,16 +43,25 @@ import org.bouncycastle.util.IPAddress;
  * </pre>
  */
 public final class ClusterCa {
-    /** Has room for two P-256 CAs, and fits into a node's metadata when it is encrypted. */
+    /**
+     * The maximum size of the CA's file. It has room for two P-256 CAs, as during a replacement, and still fits into a
+     * node's metadata when {@link CaHandover} has encrypted it.
+     */
     private static final int MAX_BYTES = 4096;
 
     /** The index of this bit in a certificate's key usage (RFC 5280 §4.2.1.3). */
     private static final int KEY_CERT_SIGN = 5;
 
-    /** Nothing renews these certificates, so they must outlast the cluster. */
+    /**
+     * The lifetime of the CA and of the certificates that it issues. Nothing renews them, so they must outlast the
+     * cluster.
+     */
     private static final Duration LIFETIME = Duration.ofDays(36_500);
 
-    /** etcd takes a certificate's common name as the user, and a member must be allowed to manage the member list. */
+    /**
+     * The common name in a member's certificate. etcd treats it as the user name, and a member needs the rights of root
+     * to change the member list.
+     */
     private static final String MEMBER_USER = "root";
 
     /** MongoDB recognizes members by the organizational unit. */
@@ -71,7 +80,9 @@ public final class ClusterCa {
         content = normalize(read(file));
     }
 
-    /** An editor's blank lines and line endings must not change the fingerprint. */
+    /**
+     * Removes blank lines and carriage returns, so that saving the file in an editor does not change its fingerprint.
+     */
     private static byte[] normalize(String text) {
         return (text + "\n").replaceAll("\\s*\\n\\s*", "\n").stripLeading().getBytes(StandardCharsets.UTF_8);
     }
@@ -114,14 +125,18 @@ public final class ClusterCa {
         content = next.clone();
     }
 
-    /** Issues the member's certificates, unless they are current. A member must be able to restart on a full disk. */
+    /**
+     * Issues the member's certificates if they are missing or outdated. Current files are not rewritten, so that a
+     * member can restart on a full disk.
+     */
     void certifyMember(String host) throws IOException {
         String trusted = trustedText();
         if (!read(directory.resolve("ca.pem")).equals(trusted)) {
             Files.createDirectories(directory, permissions("rwx------"));
             write(directory.resolve("ca.pem"), trusted, "rw-r--r--");
         }
-        // In a state transfer, MariaDB 10.11.18 expects the joiner's common name among that certificate's DNS names.
+        // During a state transfer, MariaDB 10.11.18 requires the common name of the joiner's certificate to be among
+        // its DNS names, so the certificate gets "root" as a DNS name too.
         certify("member.pem", host, CertificateSpec.server(MEMBER_SUBJECT).host(MEMBER_USER));
         certify("server.pem", host, CertificateSpec.server("O=Rollcall,OU=server"));
     }
@@ -138,14 +153,18 @@ public final class ClusterCa {
         write(target, withChecksum(host, issued.certificatePem() + issued.keyPem()), "rw-------");
     }
 
-    /** The added line reveals a damaged file, another host and another CA. Servers ignore it (RFC 7468 §2). */
+    /**
+     * Puts a checksum of the host, the CA and the PEM text in front of that text. If any of the three changes, the
+     * checksum no longer matches, and the certificate is issued again. Servers ignore the extra line (RFC 7468 §2).
+     */
     private String withChecksum(String host, String pem) {
         return "Checksum " + fingerprintOf((host + fingerprint() + pem).getBytes(StandardCharsets.UTF_8)) + "\n" + pem;
     }
 
     /**
-     * Writes what an application needs into a new directory, and returns the files' names. An application gets a
-     * certificate only if the recipe allows that, because Galera would accept it as a member.
+     * Writes the TLS files for an application into a new directory, and returns their names. The application always
+     * gets the CA's certificates. It gets its own certificate only if the recipe allows that, because Galera would
+     * accept the holder of any certificate from this CA as a member.
      *
      * @param user the certificate's common name, or empty for a client that signs in with a password. Once etcd has
      *     users, its HTTP API refuses every certificate that has a common name.

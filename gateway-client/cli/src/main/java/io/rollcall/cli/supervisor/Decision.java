@@ -14,10 +14,12 @@ import java.util.TreeMap;
  * @param message explains the action in the log, or is empty
  * @param role the role of a server that starts or runs
  * @param peers the nodes in the view that the decision is based on, or empty without the gateway
- * @param recovery the stopped server's offer
+ * @param recovery this node's part in a recovery, if one is in progress
  * @param missingCa the fingerprint of the CA to request from the other members, or empty
- * @param donorSeenAt the last uptime at which another member may have been running
- * @param isStartComplete whether a service manager may go on to restart the next member
+ * @param donorSeenAt the supervisor's uptime when another member may last have been running, and so could have sent its
+ *     data to this one
+ * @param isStartComplete whether to report the start to the service manager, which lets a rolling restart continue with
+ *     the next member
  */
 record Decision(
         Action action,

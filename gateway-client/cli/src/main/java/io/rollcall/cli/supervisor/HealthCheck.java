@@ -16,13 +16,18 @@ final class HealthCheck {
     /** The number of failures in a row that make a server unready. */
     private static final int MAX_FAILURES = 3;
 
-    /** A check that cannot be started proves nothing, but a server must not stay listed without checks forever. */
+    /**
+     * How often a ready server's check may fail to start, as when the machine cannot create a process, before that
+     * counts as a failure. It says nothing about the server, but a server must not stay ready without checks forever.
+     */
     private static final int MAX_SKIPPED_CHECKS = 60;
 
     private static final int FAILURES_PER_LOG_LINE = 10;
     private static final Duration STARTUP_INTERVAL = Duration.ofSeconds(1);
 
-    /** The time between the starts of the checks that confirm a failure. */
+    /**
+     * After a ready server's check has failed, the next checks start at this interval, to confirm the failure quickly.
+     */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     private static final Pattern LEADER = Pattern.compile("leader ([1-9][0-9]{0,17})");
@@ -88,14 +93,17 @@ final class HealthCheck {
     }
 
     private void recordFailure(String reason, boolean hasLostQuorum) {
-        // A server that reports a lost quorum is not merely busy, so no further check has to confirm that.
+        // A busy server can fail a check, so it usually takes several failures to become unready. If the server itself
+        // reports a lost quorum, one is enough.
         failures = hasLostQuorum && isReady() ? MAX_FAILURES : failures + 1;
         lostQuorumReports = hasLostQuorum ? lostQuorumReports + 1 : 0;
-        // The first few failures of a starting server are normal.
+        // Log the failure that makes a server unready, and every tenth after it. A server that is still starting
+        // normally fails its first checks, so its first line comes with the tenth failure.
         if (failures % FAILURES_PER_LOG_LINE == (hasPassed ? MAX_FAILURES : 0)) {
             String state = hasPassed ? "the server is not ready, because" : "waiting for the server to start;";
             log.accept(state + " the check failed: " + reason);
-            // Each new text is a write to the registry, which a changing timestamp or counter does not justify.
+            // The failure is published in the node's metadata, so each new text causes a write to the registry. Ignore
+            // digits when comparing, so that a timestamp in the output does not cause a write per check.
             String text = Printable.line("the check failed: " + reason, Printable.MAX_MESSAGE_LENGTH);
             if (!text.replaceAll("[0-9]", "").equals(failure.replaceAll("[0-9]", ""))) {
                 failure = text;
@@ -107,7 +115,10 @@ final class HealthCheck {
         return hasPassed && failures < MAX_FAILURES;
     }
 
-    /** Neither a broken check nor a short partition must stop a server, so a lost quorum takes three explicit reports. */
+    /**
+     * Returns the outcome of the checks so far. A lost quorum can make the supervisor stop the server, so it counts
+     * only after three checks in a row have reported it. A broken check or a short partition is not enough.
+     */
     Observation.Health health() {
         OptionalLong term = isReady() ? leaderTerm : OptionalLong.empty();
         return new Observation.Health(hasPassed, isReady(), lostQuorumReports >= MAX_FAILURES, cluster, term, failure);

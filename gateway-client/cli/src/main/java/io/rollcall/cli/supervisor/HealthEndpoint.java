@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * check, so a request reaches neither the server nor the gateway.
  */
 public final class HealthEndpoint implements AutoCloseable {
-    /** Long enough for a load balancer that probes every second, and needs two failures. */
+    /**
+     * How long a stopping server keeps running after its probes begin to fail. That is enough for a load balancer that
+     * probes every second, and removes a server after two failures.
+     */
     private static final Duration BALANCER_DELAY = Duration.ofSeconds(3);
 
     private static final Duration WATCHER_DELAY = Duration.ofMillis(250);
@@ -47,7 +50,10 @@ public final class HealthEndpoint implements AutoCloseable {
         isReady = health.isReady();
     }
 
-    /** Fails both probes, unlists the node, and gives the clients of a running server time to leave. */
+    /**
+     * Prepares for a stop of the server. Both probes fail from now on, and {@code unlist} reports the stop to the
+     * gateway. If the server was ready, this method then waits briefly, so that its clients can move to another one.
+     */
     void drain(Subprocess process, Runnable unlist) {
         boolean wasReady = isReady;
         isReady = false;

@@ -15,8 +15,9 @@ public final class LocalAddress {
     private LocalAddress() {}
 
     /**
-     * Returns a member's previous IP address if this machine has it, which needs neither the gateway nor DNS (S1).
-     * Otherwise, returns the local address of the route to the gateway. Waits for either without a time limit.
+     * Returns the address to advertise, and waits for one without a time limit. A member keeps its previous IP address
+     * if this machine still has it, so that a restart needs neither the gateway nor DNS (S1). In all other cases, the
+     * result is the local address of the route to the gateway.
      *
      * @param volume null for a service, which needs only a route and starts even if the gateway is down
      * @throws GatewayException if the gateway refuses the node
@@ -43,7 +44,8 @@ public final class LocalAddress {
                     break; // The network came up during the call.
                 }
                 String host = client.localAddress();
-                // A gateway on this machine responds even while the network is down, which must not move a member.
+                // If the gateway is on this machine, it responds at the loopback address even while the network is
+                // down. A member must not give up its previous address for that one.
                 if (previous.isEmpty() || !Host.isLoopback(host)) {
                     log.accept("using the address " + host + (previous.isEmpty() ? "" : " instead of " + previous));
                     return host;

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The IDs in {@code --members}. Only these nodes become peers and receive the cluster's CA, and a {@link Recovery} waits
- * for all of them. The list may be empty only in an adopted cluster, which has no CA, and then admits every node.
+ * The IDs in {@code --members}. Only these nodes become peers and receive the cluster's CA, and a {@link Recovery}
+ * waits for all of them. An empty list admits every node. It is allowed only in an adopted cluster, which has no CA to
+ * protect.
  */
 record MemberList(List<Integer> ids) {
     MemberList {
@@ -24,7 +25,7 @@ record MemberList(List<Integer> ids) {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
-    /** Returns whether a node that has published this list does not accept the given node as a member. */
+    /** Returns whether a member list, in the form that {@link #text} publishes, excludes the given node. */
     static boolean omits(String text, int id) {
         return !text.isEmpty() && !List.of(text.split(",")).contains(Integer.toString(id));
     }

@@ -20,7 +20,8 @@ import java.util.OptionalInt;
 
 /**
  * Decides whether a member's server starts, waits, stops or is refused (S1 to S5). {@link #decide} is a pure function:
- * it performs no I/O, and reads neither a clock nor a source of randomness. An instance is the draft of one decision.
+ * it performs no I/O, and reads neither a clock nor a source of randomness. Each call works on a new instance, whose
+ * fields hold the decision while it is being made. The methods call each other as follows:
  *
  * <pre>
  *   decide                      refuses a wrong volume ({@link VolumeRules}), and then follows the session:
@@ -39,16 +40,25 @@ import java.util.OptionalInt;
  * <p>{@link Phase} draws the transitions. {@code MemberRulesTest} has a row for each branch.
  */
 final class MemberRules {
-    /** How long a member waits for an unreachable gateway, which may know a reason not to start. */
+    /**
+     * How long a member waits for an unreachable gateway before it restarts its server anyway. The wait gives the
+     * gateway a chance to show a reason not to start, such as a reset of the cluster.
+     */
     private static final Duration GATEWAY_WAIT = Duration.ofSeconds(10);
 
-    /** The same for a gateway that has not responded yet, as when all machines boot at once. */
+    /** Replaces {@link #GATEWAY_WAIT} while the gateway is only slow to respond, as when all machines boot at once. */
     private static final Duration SLOW_GATEWAY_WAIT = Duration.ofMinutes(1);
 
-    /** How long a starting server may look for a donor while all other members are stopped. */
+    /**
+     * How long a starting server may wait for a donor (a running member that sends it the data) while all other members
+     * are stopped. After that, it is stopped too, so that a recovery can begin.
+     */
     private static final Duration DONOR_WAIT = Duration.ofMinutes(1);
 
-    /** How long a serial restart waits for a member that cannot find out whether others are ready. */
+    /**
+     * How long a member that is not ready and cannot reach the gateway holds up a rolling restart. Without the gateway,
+     * it cannot find out whether other members are ready; see {@link #isStartComplete}.
+     */
     private static final Duration UNOBSERVED_START_WAIT = Duration.ofMinutes(2);
 
     private final Self self;
@@ -107,7 +117,8 @@ final class MemberRules {
                 return act(Action.WAIT, "");
             }
             Namespace namespace = now.namespace().get();
-            // Under another policy, an empty node would create a second cluster after a full stop.
+            // Under the policy when-empty, the gateway issues a new bootstrap grant after all members have stopped. An
+            // empty node could take it, and create a second cluster.
             if (!namespace.bootstrapPolicy().equals("once")) {
                 return act(
                         Action.REFUSE,
@@ -122,22 +133,28 @@ final class MemberRules {
         } else if (!state.host().equals(self.address().host())) {
             state = state.with(Mark.NEEDS_GATEWAY, true); // Only the gateway can distinguish a move from a copy.
         }
-        // The list may have shrunk since the last run, and a start without the gateway uses the stored addresses.
+        // A start without the gateway uses the stored addresses of the peers. Drop those of any node that was removed
+        // from --members since the last run.
         Map<Integer, String> admitted = new HashMap<>(state.peers());
         admitted.keySet().removeIf(id -> !members.admits(id));
         state = state.usedBy(self.name(), self.address().host()).withPeers(admitted);
         return act(Action.REGISTER, state.phase() == Phase.ADOPTING ? "adopting the volume's data" : "");
     }
 
-    /** An outage of the gateway must neither stop a member nor keep it from restarting (S1). */
+    /**
+     * Decides while the node has no working session. An outage of the gateway must neither stop a member nor keep it
+     * from restarting (S1).
+     */
     private Decision withoutGateway() {
-        // Another machine may be running as this node. If the gateway then fails, this one must still not start.
+        // If the gateway reports another active session of this node, a copy of this volume may be running on another
+        // machine. Mark the volume, so that this server stays stopped even if the gateway fails later.
         boolean isContested = now.session() == Session.CONTESTED || now.session() == Session.DUPLICATE;
         if (isContested) {
             state = state.with(Mark.NEEDS_GATEWAY, true);
         }
         if (now.server().isPresent()) {
-            // The server already accepts writes, and another node receives the grant when the lease expires (B3).
+            // A bootstrapping server already accepts writes. Without the gateway, its lease may expire, and another
+            // node would receive the grant and create a second cluster (B3). Any other server keeps running.
             return state.phase() == Phase.BOOTSTRAPPING
                     ? act(Action.ABORT, "lost the gateway before the bootstrap was confirmed; killed the server")
                     : serve(now.server().get());
@@ -157,8 +174,9 @@ final class MemberRules {
     private Decision withGateway(ClusterView view) {
         boolean isBootstrapNode = view.bootstrapNodeId().equals(OptionalInt.of(self.id()));
         if (state.phase() == Phase.BOOTSTRAPPING) {
-            // A crash can lose the reply that confirmed the bootstrap, so the view decides. Without a confirmation, the
-            // data of a stopped server may be incomplete, and a server that has lost the grant is a second cluster.
+            // The gateway may have confirmed the bootstrap although a crash lost its reply, so consult the view. If the
+            // bootstrap is not confirmed, a stopped server starts over, because its data may be incomplete. A running
+            // server that has lost the grant is killed, because it would be a second cluster.
             boolean holdsGrant =
                     isBootstrapNode && view.epoch() == state.cluster().epoch();
             if (holdsGrant && view.bootstrapConfirmed()) {
@@ -172,7 +190,7 @@ final class MemberRules {
         }
         rememberPeers();
         if (now.server().isPresent()) {
-            // The server runs and the gateway accepts its session, so any earlier objection is settled.
+            // The server runs and the gateway accepts its session, so it may again restart without the gateway.
             state = state.with(Mark.NEEDS_GATEWAY, false);
             return serve(now.server().get());
         }
@@ -188,8 +206,9 @@ final class MemberRules {
     }
 
     /**
-     * Stores the members' addresses for a start without the gateway. Members leave the view one by one during a full
-     * stop, so the last addresses are kept. A server that needs a recovery must find all members, and keeps them all.
+     * Stores the other members' addresses, for a start without the gateway. They normally replace the stored ones.
+     * During a full stop, however, the members leave the view one by one, so an empty list never replaces them. A
+     * server that uses {@link Recovery} must find all members, so it also keeps the address of each absent one.
      */
     private void rememberPeers() {
         if (state.phase() == Phase.NEW) {
@@ -200,7 +219,8 @@ final class MemberRules {
             state.peers().forEach(known::putIfAbsent);
         }
         state = state.withPeers(known);
-        // With the members' ID for the cluster, even this node's first check can reveal foreign data.
+        // Learn the server's own cluster ID from the ready members. This node's very first check can then detect data
+        // that belongs to another cluster.
         for (Peer peer : peers.ready(state.cluster())) {
             state = state.in(state.phase(), state.cluster().learn(peer.cluster().serverId()));
         }
@@ -213,7 +233,8 @@ final class MemberRules {
             return conflict.get();
         }
         if (state.phase() == Phase.FORCING) {
-            // No node joins before the first successful check, so a member proves that this volume is an old snapshot.
+            // No node can join a forced cluster before this server has passed a check, which ends the phase FORCING. If
+            // the cluster has another member anyway, this volume must be a snapshot from before that check.
             return peers.members(state.cluster()).findAny().isEmpty() ? start(Role.FORCE) : retire(Phase.COPY);
         }
         List<Peer> ready = peers.ready(state.cluster());
@@ -223,7 +244,8 @@ final class MemberRules {
         }
         // During an adoption, the other members may be running without a supervisor, and would never offer a position.
         boolean needsRecovery = self.options().usesRecovery() && state.phase() != Phase.ADOPTING;
-        // Even a node that has never been ready may be a voter, without which no member can become ready.
+        // A node with data starts even if no member is ready, unless the server needs a recovery. That includes a node
+        // that has never been ready: it may already be a voter, whose vote the members need for a quorum.
         if (!ready.isEmpty() || (now.hasData() && !needsRecovery)) {
             return start(mayRestart() ? Role.RESTART : Role.JOIN);
         }
@@ -236,8 +258,9 @@ final class MemberRules {
     }
 
     /**
-     * Servers identify a member by its address. A new node with a member's address, as after a copied configuration or
-     * a missing mount, would take that member's place (S3).
+     * Refuses or delays the start if another node has this node's address (S3). Servers identify a member by its
+     * address, so a new node would take that member's place. This happens if a configuration was copied, or if the
+     * member's volume is not mounted.
      */
     private Optional<Decision> checkAddress() {
         String address = HostPort.text(self.address().host(), self.address().port());
@@ -247,7 +270,8 @@ final class MemberRules {
                 String problem = "node " + peer.id() + " already has the address " + address;
                 return Optional.of(act(Action.REFUSE, problem + "; correct --address, or mount that node's volume"));
             }
-            // Members can exchange their addresses while they are stopped.
+            // Wait instead of refusing, because the conflict may be temporary. For example, two members can exchange
+            // their addresses while they are stopped.
             if (isNewNode || (peer.isAdmitted() && peer.isReady())) {
                 return Optional.of(block("node " + peer.id() + " to give up the address " + address));
             }
@@ -256,15 +280,18 @@ final class MemberRules {
     }
 
     /**
-     * A reinstalled gateway can list two clusters in one namespace. Joining the wrong one would overwrite this node's
-     * data, and the supervisor cannot know which one is right.
+     * Delays the start if another node belongs to a different cluster, or does not list this node in its
+     * {@code --members}. A namespace can hold two clusters after the gateway was reinstalled. Joining the wrong one
+     * would overwrite this node's data, and only an operator knows which one is right.
      */
     private Optional<Decision> checkCluster() {
         List<Peer> others = peers.participants().toList();
         Cluster own = state.cluster();
-        // A node that has followed a false claim is free again when no ready node makes that claim anymore.
+        // A joining node took its cluster ID from a node that claimed to be a ready member. If no ready node has that
+        // ID anymore, the claim may have been false, so this node may start over.
         boolean wasMisled = state.phase() == Phase.JOINING && peers.ready(own).isEmpty();
-        // A recovery that omits a member could lose its writes. Other servers may need this member for their quorum.
+        // If a peer's --members omits this node, a recovery would ignore this node's writes, so the node waits. A
+        // server that has data and needs no recovery starts anyway, because the cluster may need its vote.
         boolean mustBeListed = self.options().usesRecovery() || !now.hasData();
         for (Peer peer : others) {
             if (peer.cluster().contradicts(own)) {
@@ -284,8 +311,9 @@ final class MemberRules {
     }
 
     /**
-     * Takes part in a recovery (S2). The others rely on this server staying stopped, even after a crash of the
-     * supervisor, so the volume is marked before the position is published.
+     * Takes part in a recovery by publishing how recent this node's data is (S2). The other members then rely on this
+     * server staying stopped, even if the supervisor crashes. The volume is therefore marked before the position is
+     * published.
      */
     private Decision offerPosition() {
         state = state.with(Mark.OFFERED, true);
@@ -309,8 +337,9 @@ final class MemberRules {
     }
 
     /**
-     * An unmounted volume looks like a lost disk, but a recovery without it could lose the latest writes. An empty
-     * directory counts as a lost disk only if the node has enrolled in it, or an operator has confirmed the loss.
+     * Returns whether this node may publish its position. An empty directory may be a lost disk, or a volume that is
+     * merely not mounted. If an unmounted volume reported "no data", the recovery could lose the latest writes. An
+     * empty directory therefore takes part only if the node has enrolled in it, or an operator has confirmed the loss.
      */
     private boolean mayOffer(Recovery offer) {
         return offer.own().position() != Recovery.NO_DATA
@@ -322,7 +351,7 @@ final class MemberRules {
     private Decision serve(Server server) {
         Health health = server.health();
         Cluster cluster = state.cluster().learn(health.cluster());
-        // A server that was restored from a backup can be healthy, but as a cluster of its own.
+        // A server that was restored from a backup can pass its check, although it now forms a separate cluster.
         if (!health.cluster().isEmpty() && !health.cluster().equals(cluster.serverId())) {
             return act(Action.REFUSE, VolumeRules.describeOtherCluster(health.cluster(), cluster.serverId()));
         }
@@ -341,8 +370,9 @@ final class MemberRules {
     }
 
     /**
-     * A position can be read only from a stopped server, so servers without a quorum must stop. While a member is
-     * missing, however, no recovery can finish, and the running servers may still regain their quorum.
+     * Returns whether a running server must stop so that a recovery can read its position, which is possible only while
+     * it is stopped. That applies to a server without a quorum once all members are registered and none is ready. While
+     * a member is missing, no recovery could finish, so the server keeps running and may regain its quorum.
      */
     private boolean mustStopForRecovery(Server server) {
         Map<Integer, SupervisorStatus> others = peers.statuses(state.cluster());
@@ -355,21 +385,29 @@ final class MemberRules {
             donorSeenAt = now.uptime();
         }
         Health health = server.health();
-        // If its donor stops, a starting server can wait forever without reporting a lost quorum.
+        // A starting server needs a running member (the donor) to send it the data. If that member stops, the server
+        // can wait forever without reporting a lost quorum.
         boolean needsDonor = !health.hasPassed() && (server.role() == Role.JOIN || server.role() == Role.RESTART);
         boolean isStuck = needsDonor && now.uptime().minus(donorSeenAt).compareTo(DONOR_WAIT) >= 0;
         boolean isFormingCluster = state.phase() == Phase.BOOTSTRAPPING || state.phase() == Phase.FORCING;
         return canRecover && !isFormingCluster && (health.hasLostQuorum() || isStuck);
     }
 
-    /** A restarted server may restore its old quorum, which would compete with a recovery that relies on its offer. */
+    /**
+     * Returns whether the server may start in the role {@code RESTART}, in which it can restore its old quorum. After
+     * this node has offered its position, it may not, because that quorum would compete with the recovered cluster.
+     */
     private boolean mayRestart() {
         return (state.phase() == Phase.MEMBER || state.phase() == Phase.ADOPTING) && !state.has(Mark.OFFERED);
     }
 
-    /** Returns whether the volume proves which CA its cluster has. An empty one may hold the CA of an earlier cluster. */
+    /**
+     * Returns whether the node can rely on its volume for the cluster's CA, or for the fact that there is none. A
+     * volume without data is not reliable, because its CA may be left over from an earlier cluster.
+     */
     private boolean knowsCa() {
-        // A node that has never been ready may have followed a false claim, or missed a replacement of the CA.
+        // A node that has never been ready may have received its CA from a dishonest node, or missed a replacement of
+        // the CA. Before it starts, it compares its CA with that of the ready members.
         boolean mustCompare = state.phase() == Phase.JOINING
                 && role.isEmpty()
                 && !peers.ready(state.cluster()).isEmpty();
@@ -403,21 +441,31 @@ final class MemberRules {
         return act(Action.START, "starting node " + self.id() + " in the role " + next.label() + condition);
     }
 
-    /** Waits, publishes the reason, and forbids a start without the gateway from now on. */
+    /**
+     * Waits for the given event, and publishes it as the reason. From now on, the server may not start without the
+     * gateway, because an outage would hide that reason.
+     */
     private Decision block(String event) {
         blockedBy = event;
         state = state.with(Mark.NEEDS_GATEWAY, true);
         return act(Action.WAIT, "waiting for " + event);
     }
 
-    /** A node that has never been ready holds no acknowledged writes, so it can begin again without an operator. */
+    /**
+     * Moves the data aside, and makes the node a new one. This is only for a node that has never been ready: it holds
+     * no acknowledged writes, so no operator has to approve.
+     */
     private Decision startOver() {
         state = VolumeState.EMPTY.with(Mark.EMPTIED, state.has(Mark.EMPTIED));
         recovery = Optional.empty();
         return act(Action.START_OVER, "the cluster ended before this node was ready");
     }
 
-    /** An external CA also revokes certificates that it has merely superseded, so that refusal is not final. */
+    /**
+     * Handles the gateway's refusal of the node's key. For an enrolled node, the refusal is final, and the volume
+     * records it. An external CA also revokes certificates that it has merely replaced, so its node may return with a
+     * new one.
+     */
     private Decision lockOut() {
         state = state.with(Mark.NEEDS_GATEWAY, true);
         return self.options().isEnrolled()
@@ -425,7 +473,10 @@ final class MemberRules {
                 : act(Action.REFUSE, "this node's certificate was revoked");
     }
 
-    /** The volume remembers the refusal, because the gateway may be unreachable or restored at the next start. */
+    /**
+     * Puts the volume into a phase in which no server starts, and refuses to run. The phase is stored, because at the
+     * next start the gateway may be unreachable, or restored from a backup that does not know the reason.
+     */
     private Decision retire(Phase reason) {
         state = state.in(reason);
         return decide();
@@ -448,8 +499,9 @@ final class MemberRules {
     }
 
     /**
-     * A rolling restart must not stop the next member until this one is ready. After a full stop, however, no member
-     * becomes ready until the next one has started, so the start must not wait then.
+     * Returns whether to report the start as complete to the service manager. A rolling restart stops the next member
+     * after that report, so it normally waits until this server is ready. If no other member is ready, as after a full
+     * stop, the report comes at once, because this server cannot become ready until the next one has started.
      */
     private boolean isStartComplete(Action action) {
         if (action != Action.WAIT && action != Action.SERVE) {

@@ -82,7 +82,8 @@ public final class MemberSupervisor {
                 apply(now, !decision.message().equals(previous.message()));
             }
         } catch (IOException | RuntimeException e) {
-            // A stop interrupts this thread, and can also reach the server or a write to the volume first.
+            // Report no failure if the supervisor is being stopped. The stop interrupts this thread, but it can also
+            // surface as an exception, if it ends the server or aborts a write to the volume.
             if (membership != null && !Thread.currentThread().isInterrupted()) {
                 membership.recordFailure(FileErrors.describe(e));
             }
@@ -161,7 +162,10 @@ public final class MemberSupervisor {
         }
     }
 
-    /** A member on a full disk may still serve reads, and nothing that it records on the way is needed for that. */
+    /**
+     * Stores the decision's state on the volume. If that fails for an established member whose server is starting or
+     * running, the failure is only logged. Its disk may be full, and the server can still serve reads.
+     */
     private void store() throws IOException {
         try {
             volume.store(decision.state());
@@ -187,7 +191,7 @@ public final class MemberSupervisor {
         }
     }
 
-    /** Has no timeout, because the command may have to replay a long log. */
+    /** Runs the position command. It has no timeout, because it may have to replay a long log. */
     private long readPosition() throws IOException, InterruptedException {
         Subprocess.Result result = Subprocess.runHook(
                 recipe.position().orElseThrow(), variables(Role.JOIN), ChronoUnit.FOREVER.getDuration());

@@ -70,7 +70,8 @@ final class Membership {
 
     /** Sends the status in the background if it has changed. */
     void publish(Decision decision, Map<String, String> handover) {
-        // An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
+        // A gateway that has lost its state takes over the epoch that a member reports (B7). Report none during a
+        // bootstrap, because the cluster does not exist until the gateway has confirmed it.
         if (decision.state().phase() != Phase.BOOTSTRAPPING) {
             session.loop().setMemberOfEpoch(decision.state().cluster().epoch());
         }
@@ -86,7 +87,7 @@ final class Membership {
         MemberReports reports = session.reports();
         if (health.isReady() && !hasReportedReady) {
             boolean isBootstrap = state.phase() == Phase.BOOTSTRAPPING;
-            // The view shows the outcome.
+            // The result is not needed, because MemberRules reads the outcome from the next view.
             var unused = reports.reportReady(
                     new ClusterStart(state.cluster().epoch(), isBootstrap, false, List.of()), !isBootstrap);
             hasReportedReady = true;

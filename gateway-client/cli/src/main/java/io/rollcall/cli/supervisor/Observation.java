@@ -31,13 +31,16 @@ record Observation(
 
     enum Session {
         NONE,
-        /** The gateway has not responded yet, but it or this machine may only be slow. */
+        /** The gateway has not responded yet. That need not be an outage, because either machine may just be slow. */
         CONNECTING,
-        /** The gateway is unreachable, or its refusal proves nothing, because it may have lost data. */
+        /**
+         * The gateway is unreachable, or has refused the node for a reason that may only result from its own loss of
+         * data.
+         */
         UNAVAILABLE,
         /** Another session of this node is active. It may be left over from a crash. */
         CONTESTED,
-        /** That other session keeps sending heartbeats. */
+        /** Another session of this node keeps sending heartbeats, so a second process is running as this node. */
         DUPLICATE,
         REGISTERED,
         EPOCH_ENDED,

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 record Peers(List<Peer> all) {
     static final Peers NONE = new Peers(List.of());
 
-    /** Keeps a list of addresses below Linux's limit for one environment variable, which is 128 KiB. */
+    /**
+     * The maximum number of addresses in a list. The list is passed in an environment variable, which Linux limits to
+     * 128 KiB.
+     */
     private static final int MAX_LISTED = 256;
 
     /** @param isAdmitted whether {@code --members} includes the node, or is not set */
@@ -38,7 +41,10 @@ record Peers(List<Peer> all) {
             return isActive() && !node.joining() && !node.unready();
         }
 
-        /** A member that has started without the gateway can become ready before it publishes its role. */
+        /**
+         * Returns whether the node's server runs. The published role alone does not show that, because a member that
+         * has started without the gateway can become ready before it publishes its role.
+         */
         boolean hasStarted() {
             return isReady() || !status.role().isEmpty();
         }
@@ -47,7 +53,10 @@ record Peers(List<Peer> all) {
             return MemberList.omits(status.members(), other);
         }
 
-        /** Completes the sentence "The other node is waiting for". */
+        /**
+         * Describes what the given node waits for if this peer's {@code --members} omits it. The text follows "waiting
+         * for".
+         */
         String describeOmission(int other) {
             return "node " + id() + " to include node " + other + " in its --members; add the ID on each member, and"
                     + " restart them one at a time";
@@ -57,7 +66,10 @@ record Peers(List<Peer> all) {
             return !cluster.id().isEmpty() && !cluster.contradicts(own);
         }
 
-        /** The gateway accepts only hosts without special characters. Check again, because scripts receive them. */
+        /**
+         * Returns {@code HOST:PORT}. The gateway already refuses hosts with special characters, but the address is
+         * passed to shell scripts, so the host is validated again.
+         */
         String address() {
             return HostPort.text(Host.canonical(node.host()), node.port());
         }
@@ -87,7 +99,10 @@ record Peers(List<Peer> all) {
         return members(own).filter(Peer::isReady).toList();
     }
 
-    /** Returns the ids of the ready members, or else of the other active members, by the CA that they have published. */
+    /**
+     * Groups the IDs of the ready members by the CA fingerprint that each has published. If no member is ready, the
+     * active members count instead.
+     */
     Map<String, List<Integer>> idsByCa(Cluster own) {
         return members(own)
                 .filter(ready(own).isEmpty() ? Peer::isActive : Peer::isReady)
@@ -103,7 +118,7 @@ record Peers(List<Peer> all) {
                 .toList();
     }
 
-    /** Also returns the joining nodes whose cluster is not published yet, because they may have begun to join. */
+    /** Returns the members, and the joining nodes that have not published a cluster yet but may have begun to join. */
     Stream<Peer> membersAndCandidates(Cluster own) {
         return Stream.concat(
                 members(own),
@@ -113,14 +128,20 @@ record Peers(List<Peer> all) {
                                 && peer.cluster().id().isEmpty()));
     }
 
-    /** Returns the nodes that can block a start. One that cannot start either must not block the members. */
+    /**
+     * Returns the active nodes whose server runs or that take part in a recovery. Only these can block this node's
+     * start. A node that is merely waiting, for example with another cluster's data, must not block the members.
+     */
     Stream<Peer> participants() {
         return all.stream()
                 .filter(peer -> peer.isAdmitted() && peer.isActive())
                 .filter(peer -> peer.hasStarted() || !peer.status().offer().isEmpty());
     }
 
-    /** Returns what a recovery must consider. A node of this cluster outside the list may have the latest writes. */
+    /**
+     * Returns the statuses that a recovery must consider, by node ID. They include a node of this cluster that
+     * {@code --members} omits, because that node may have the latest writes.
+     */
     Map<Integer, SupervisorStatus> statuses(Cluster own) {
         return all.stream()
                 .filter(peer ->

@@ -29,7 +29,7 @@ public record Recipe(
         Duration checkTimeout,
         Duration stopTimeout) {
 
-    /** Checks the program in advance, so that a node which cannot start takes no bootstrap grant. */
+    /** Checks now that the program exists, so that a node whose server cannot start never takes the bootstrap grant. */
     public Recipe {
         String program = command.get(0);
         String directories = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/bin:/usr/bin");

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
  * One node's part in choosing the member from which a stopped cluster restarts (S2). An instance is valid only while
  * the node's server stays stopped. Immutable.
  *
- * <p>Each member publishes its position with a random ticket. The sum of all members' tickets names a round. A member
- * that sees all offers confirms their round, and the winner starts when all have confirmed the same one:
+ * <p>Each member publishes an offer: its position (how recent its data is) and a random number, the ticket. A member
+ * that sees all offers also publishes the sum of their tickets, which is called the round. The member with the highest
+ * position starts when all members have published the same round:
  *
  * <pre>
  *   node   position   ticket   round
@@ -23,11 +24,12 @@ import java.util.regex.Pattern;
  *   3      90         9        21
  * </pre>
  *
- * <p>Each member drew its ticket before any member confirmed the round, and still held it when it confirmed. All
- * servers were therefore stopped at the same moment, at these positions. The offers alone would not prove that, because
- * a delayed request or a restored gateway can bring back the offer of a node that is running.
+ * <p>The offers alone would not prove that all servers are stopped, because a delayed request or a restored gateway can
+ * bring back the old offer of a node that is running. The round does prove it. Each member drew its ticket before any
+ * member published the round, and still held that ticket when it published the round itself. All servers were therefore
+ * stopped at the same moment, at these positions.
  *
- * @param hasConceded whether the current ticket has confirmed a round that another node wins
+ * @param hasConceded whether this node, with its current ticket, has published a round that another node wins
  * @param missing what the recovery waits for, or empty if this node must recover now
  */
 record Recovery(Offer own, boolean hasConceded, String missing) {
@@ -91,7 +93,8 @@ record Recovery(Offer own, boolean hasConceded, String missing) {
         }
         long round = offers.stream().mapToLong(Offer::ticket).sum();
         boolean isWinner = winner.node() == own.node();
-        // The other winner may have started. A new ticket makes it confirm again, which it does only while stopped.
+        // This node now wins, but has earlier confirmed a round that another node won, and that node may have started.
+        // A new ticket changes the round, so all members must confirm again, which they do only while stopped.
         long ticket = isWinner && hasConceded ? freshTicket : own.ticket();
         Offer next = new Offer(own.node(), own.position(), ticket, round);
         if (!isWinner) {

@@ -6,13 +6,13 @@ import java.util.Locale;
 enum Role {
     /** Create the cluster in an empty directory. */
     BOOTSTRAP,
-    /** Join the peers. The directory may hold data, but the server must not restore its old quorum from it. */
+    /** Join the peers. The directory may hold data, but the server must not use it to restore its earlier quorum. */
     JOIN,
-    /** Continue as a member, from the data. */
+    /** Continue as a member, with the existing data. */
     RESTART,
-    /** Form the cluster again from the data, which is the most advanced of all members. */
+    /** Form the cluster again after a full stop. This member's data is the most recent of all members. */
     RECOVER,
-    /** Form a cluster of this member alone from the data, whichever members that names, as an operator has decided. */
+    /** Form a cluster of this member alone, even if its data lists other members. An operator has requested that. */
     FORCE;
 
     String label() {

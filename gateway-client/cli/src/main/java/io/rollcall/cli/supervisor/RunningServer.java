@@ -11,7 +11,10 @@ import java.util.function.Function;
 
 /** One run of a member's server. Its checks have their own thread, so that a slow check delays no decision. */
 final class RunningServer {
-    /** A server that waits for its first quorum can ignore SIGTERM, and has accepted no write. */
+    /**
+     * The stop timeout for a server that is still waiting for its first quorum. Such a server can ignore SIGTERM, and
+     * killing it is safe because it has accepted no write.
+     */
     private static final Duration SHORT_STOP_TIMEOUT = Duration.ofSeconds(15);
 
     private final Recipe recipe;

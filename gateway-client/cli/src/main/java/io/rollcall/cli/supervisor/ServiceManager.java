@@ -19,7 +19,10 @@ public final class ServiceManager {
         this.log = log;
     }
 
-    /** Forwards none of these signals, because one that reloads one server stops another: etcd exits on SIGHUP. */
+    /**
+     * Makes the supervisor ignore SIGHUP, SIGUSR1, SIGUSR2 and SIGALRM. They are not forwarded to the server, because
+     * servers disagree on their meaning: many reload on SIGHUP, but etcd exits.
+     */
     public void ignoreRoutineSignals() throws ReflectiveOperationException {
         for (String name : List.of("HUP", "USR1", "USR2", "ALRM")) {
             Signals.handle(name, () -> log.accept("ignoring SIG" + name + "; send it to the server's own process"));

@@ -7,7 +7,10 @@ import io.rollcall.client.internal.session.HealthCalls;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a program without a volume, and lists it while its check passes. It takes no part in the bootstrap (B8). */
+/**
+ * Runs a program that has no volume, and keeps it registered while its check passes. The node is not leader-eligible,
+ * so it never bootstraps or leads the namespace's cluster (B8).
+ */
 public final class ServiceSupervisor {
     /** The gateway forgets a failed service after {@code failed-retention}, so a lasting failure is reported again. */
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(10);
@@ -16,7 +19,10 @@ public final class ServiceSupervisor {
     private final Recipe recipe;
     private @Nullable NodeSession session;
 
-    /** A new service gets one interval to pass its first check. */
+    /**
+     * When a failure was last reported. It begins at the start, so a new service has one {@link #REPORT_INTERVAL} to
+     * pass its first check.
+     */
     private long reportedAt = System.nanoTime();
 
     public ServiceSupervisor(LocalNode node, Recipe recipe) {
@@ -69,7 +75,9 @@ public final class ServiceSupervisor {
         }
     }
 
-    /** Unlists the service, but in a way that does not look like an orderly stop (H2). */
+    /**
+     * Ends the service's session as failed, so that the cluster's health shows a failure and not an orderly stop (H2).
+     */
     private void reportFailure(String failure) {
         reportedAt = System.nanoTime();
         try {

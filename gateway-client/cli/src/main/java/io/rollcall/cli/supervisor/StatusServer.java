@@ -36,7 +36,8 @@ import java.util.function.ToIntFunction;
  * An HTTP server that answers one request per connection, with only a status code.
  *
  * <p>Anyone who reaches the port can hold connections open. If the server refused new connections at its limit, a load
- * balancer would drop a healthy member. It closes the oldest one instead, because a probe needs only a moment.
+ * balancer would drop a healthy member. The server therefore closes its oldest connection instead, which is unlikely to
+ * be a probe, because a probe takes only a moment.
  */
 final class StatusServer implements AutoCloseable {
     static final int MAX_CONNECTIONS = 256;

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Starts and stops the server and the hooks. Values from other nodes reach them only as environment variables. */
+/**
+ * Starts and stops the server and the hooks (the check and position commands). Values from other nodes are passed to
+ * them only as environment variables, so that a shell never evaluates those values as code.
+ */
 final class Subprocess {
     private static final int MAX_OUTPUT_CHARS = 8192;
     private static final int MAX_REASON_CHARS = 300;
@@ -22,17 +25,27 @@ final class Subprocess {
     private static final int CANNOT_EXECUTE = 126;
     private static final int NOT_FOUND = 127;
 
-    /** A signal to the whole process group stops the server before it interrupts the supervisor, and is no crash. */
+    /**
+     * How long to wait before the server's exit counts as a crash. A signal to the whole process group, such as Ctrl-C,
+     * can stop the server just before it interrupts the supervisor.
+     */
     private static final long SIGNAL_DELAY_MILLIS = 250;
 
-    /** The launcher saves each variable that it changes under this prefix, as "=VALUE", or as "" if it was unset. */
+    /**
+     * The launcher {@code bin/rollcall} changes some environment variables for the JVM. It saves each original under
+     * this prefix, as "=VALUE", or as "" if the variable was unset.
+     */
     private static final String SAVED = "ROLLCALL_SAVED_";
 
-    /** Discards the output once the log is closed, where the server itself would be killed by SIGPIPE. */
+    /**
+     * A script that copies the server's output to the supervisor's, and discards it once that is closed. A server that
+     * wrote there directly would be killed by SIGPIPE.
+     */
     private static final String LOG_RELAY = "trap '' HUP INT QUIT PIPE TERM USR1 USR2 ALRM; cat || exec cat >/dev/null";
 
     static {
-        // The default mechanism runs a program of the JRE, which rejects this JVM after the JRE has been updated.
+        // By default, Java starts processes through the JRE's program jspawnhelper. After an update of the JRE, that
+        // program rejects a JVM that is still running the old version, so no check could start.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     }
 
@@ -58,7 +71,10 @@ final class Subprocess {
         this.process = process;
     }
 
-    /** Undoes the changes of the launcher and the JVM to the environment and the signals. See {@code bin/rollcall}. */
+    /**
+     * Prepares a process with the environment and signal settings that the supervisor was started with, by undoing the
+     * changes of the launcher {@code bin/rollcall} and of the JVM.
+     */
     private static ProcessBuilder prepare(List<String> command, Map<String, String> variables) {
         Stream<String> wrapper =
                 System.getenv().getOrDefault("ROLLCALL_WRAPPER", "").lines();
@@ -105,7 +121,10 @@ final class Subprocess {
         }
     }
 
-    /** Never blocks in a read, because a process that the hook has left behind can keep the pipe open. */
+    /**
+     * Collects the hook's output until it exits. Reads only what is available, because a process that the hook has left
+     * behind can keep the pipe open, and a blocking read would never return.
+     */
     private Result awaitResult(Duration timeout) throws IOException, InterruptedException {
         process.getOutputStream().close();
         InputStream pipe = process.getInputStream();
@@ -133,7 +152,10 @@ final class Subprocess {
         return process.toHandle();
     }
 
-    /** Waits for the given time, and fails if the server exits. A removed etcd member exits with status 0. */
+    /**
+     * Waits for the given time, and throws if the server exits. Even status 0 is a failure, because etcd exits with 0
+     * when its member is removed.
+     */
     void requireRunningFor(Duration time) throws InterruptedException {
         if (process.waitFor(time.toMillis(), TimeUnit.MILLISECONDS)) {
             Thread.sleep(SIGNAL_DELAY_MILLIS);
@@ -157,7 +179,7 @@ final class Subprocess {
         process.onExit().join();
     }
 
-    /** Ignores interrupts. */
+    /** Waits until the process exits or the timeout has passed. Ignores interrupts. */
     void awaitExit(Duration timeout) {
         process.onExit()
                 .completeOnTimeout(process, timeout.toMillis(), TimeUnit.MILLISECONDS)

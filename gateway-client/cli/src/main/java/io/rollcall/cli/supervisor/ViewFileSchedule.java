@@ -5,8 +5,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to rewrite the view file. The file lists every node, so the pause between two writes grows with the
- * cluster, which keeps the bytes per second constant. Not thread-safe.
+ * Decides when to rewrite {@code rollcall-view.json}. The file lists every node, so a large cluster would cause many
+ * large writes. The pause between two writes therefore grows with the number of nodes. Not thread-safe.
  */
 final class ViewFileSchedule {
     private static final Duration PAUSE_PER_NODE = Duration.ofMillis(5);
@@ -28,7 +28,10 @@ final class ViewFileSchedule {
                 || hasRemoval(written, view);
     }
 
-    /** A revocation must not wait (W3), and a view does not distinguish it from other removals of a live node. */
+    /**
+     * Returns whether a live node has disappeared. The node may have been revoked, which the server must learn at once
+     * (W3). A view does not show why a node is gone, so every removal skips the pause.
+     */
     private static boolean hasRemoval(ClusterView before, ClusterView after) {
         return !after.allNodes().keySet().containsAll(before.nodes().keySet());
     }

@@ -35,8 +35,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A member's directory, which one process locks. The supervisor's files are outside the server's directory, because
- * a state transfer deletes unknown files there.
+ * A member's directory, which only one supervisor can use at a time. The server has its own subdirectory, because a
+ * server that copies its data from another member can delete unknown files there.
  *
  * <pre>
  *   data/               the server's directory
@@ -49,13 +49,16 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class Volume implements AutoCloseable {
-    /** Keeps a server that fails during each bootstrap from filling the disk. */
+    /**
+     * The maximum number of {@code data.abandoned-N} directories that failed starts may leave. Without a limit, a
+     * server that fails during each bootstrap would fill the disk.
+     */
     private static final int MAX_ABANDONED = 5;
 
     private static final Pattern EXPECTED_NAME =
             Pattern.compile("data|data\\.abandoned-\\d+|rollcall-.*|credentials|lost\\+found|\\..*");
 
-    /** Refuses unknown and missing fields, because any of them may forbid a start. */
+    /** Refuses a state file with an unknown or missing field, because that field might be one that forbids a start. */
     private static final JsonMapper JSON = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
@@ -69,7 +72,8 @@ public final class Volume implements AutoCloseable {
     private VolumeState state;
 
     /**
-     * Does not create the directory, because a disk that is not mounted must not count as a lost disk.
+     * Locks the volume, and reads its state. A missing directory is an error and is not created, because its disk may
+     * just not be mounted.
      *
      * @throws SupervisorException if the directory is in use, or is not a volume
      */
@@ -91,7 +95,8 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * Checks the supervisor's files, because a mounted volume often belongs to root while another user runs the member.
+     * Keeps root from using another user's volume. The owner of the supervisor's files counts, because the mount point
+     * itself often belongs to root even if another user runs the member.
      *
      * @throws OtherUserException if this process runs as root, and the volume is another user's
      */
@@ -105,7 +110,7 @@ public final class Volume implements AutoCloseable {
         if (lock.tryLock() == null) {
             throw SupervisorException.refused("another 'rollcall run' is using the volume " + root + "; stop it first");
         }
-        // Closing any other descriptor of this file would release the lock.
+        // Read through the locked channel. With POSIX locks, closing a second descriptor of the file releases the lock.
         String server = new String(Channels.newInputStream(lock).readAllBytes(), StandardCharsets.UTF_8);
         if (ProcessHandle.allProcesses().anyMatch(process -> describe(process).equals(server))) {
             throw SupervisorException.failed("the server of an earlier run is still running (" + server + "); stop it");
@@ -128,7 +133,7 @@ public final class Volume implements AutoCloseable {
         }
     }
 
-    /** Refuses a volume on which no server may start, so that no join token is spent on it. */
+    /** Refuses a volume on which no server may start. Call this before enrolling, so that no join token is wasted. */
     public void requireStartable(boolean mayAdopt, List<Integer> members) throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             for (Path file : files.toList()) {
@@ -165,8 +170,9 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * Opens a new epoch, and marks the volume so that its server forms the cluster alone (S4). After a crash between
-     * these steps, the volume is refused like all others of its epoch.
+     * Implements {@code rollcall volume recover} (S4). It opens a new epoch at the gateway, and then marks the volume
+     * so that its server forms the cluster alone. After a crash between the two steps, the volume still belongs to the
+     * ended epoch, and is refused like those of the other members.
      *
      * @param endedEpoch the epoch to end, or 0 for that of the volume
      * @param isAdoption whether the data is from a cluster that was formed without Rollcall, and gets no CA
@@ -192,7 +198,10 @@ public final class Volume implements AutoCloseable {
         return epoch;
     }
 
-    /** Makes the node a new one, and returns where its data is now. After a crash in between, repeat the call. */
+    /**
+     * Implements {@code rollcall volume rejoin}: moves the data aside, and resets the state to that of a new node.
+     * Returns where the data is now. If a crash interrupts the call, it can be repeated.
+     */
     public Optional<Path> rejoin() throws IOException {
         Optional<Path> moved = moveDataAside(Integer.MAX_VALUE);
         store(VolumeState.EMPTY.with(Mark.EMPTIED, true));

@@ -27,14 +27,18 @@ final class VolumeRules {
                 + "; use each node's own volume";
     }
 
-    /** Returns why no server may start on a volume. This part needs no credentials, so it also precedes an enrollment. */
+    /**
+     * Returns why no server may start on a volume, or empty if one may. This check needs no credentials, so it also
+     * runs before the node enrolls.
+     */
     static Optional<String> findRefusal(VolumeState state, boolean hasData, boolean mayAdopt, MemberList members) {
         return checkData(state, hasData, mayAdopt).or(() -> checkMemberList(state, mayAdopt, members));
     }
 
     /**
-     * Without a list, any node of the namespace could request the cluster's CA. An empty node needs the list even to
-     * join an adopted cluster, because it would otherwise believe any node that claims that the cluster has no CA.
+     * Requires {@code --members}, because without it any node of the namespace could request the cluster's CA. Only a
+     * member that holds adopted data may omit the list, since its cluster has no CA. An empty node needs the list even
+     * to join that cluster, or it would believe any node which claims that the cluster has no CA.
      */
     private static Optional<String> checkMemberList(VolumeState state, boolean mayAdopt, MemberList members) {
         boolean holdsAdoptedData =
@@ -47,8 +51,9 @@ final class VolumeRules {
     }
 
     /**
-     * Data on a new volume may be another cluster's, which a join would overwrite. A member without data may only lack a
-     * mount, and would come back without the writes that it has acknowledged. Only an operator can decide either case.
+     * Refuses a volume whose data does not match its phase, because only an operator can resolve that. If a new volume
+     * has data, it may be another cluster's, and a join would overwrite it. If a member has no data, a mount may be
+     * missing, and the member would return without the writes that it has acknowledged.
      */
     private static Optional<String> checkData(VolumeState state, boolean hasData, boolean mayAdopt) {
         String unknownData = "the volume holds data of unknown origin; pass --adopt only for a running cluster that was"

@@ -17,7 +17,8 @@ record VolumeState(
     static final VolumeState EMPTY = new VolumeState("", Phase.NEW, Cluster.NONE, Set.of(), "", Map.of());
 
     /**
-     * How far the volume has come. {@link MemberRules} makes all transitions except those of {@code rollcall volume}.
+     * The stage of the volume's life. {@link MemberRules} makes all transitions except those of {@code rollcall
+     * volume}.
      *
      * <pre>
      *         ┌─ receives the grant ──► BOOTSTRAPPING ── the gateway confirms ──────┐
@@ -35,8 +36,8 @@ record VolumeState(
      *   any phase ─────────────────── the enrolled key is replaced or revoked ─────────► LOCKED_OUT
      * </pre>
      *
-     * <p>Each return to {@code NEW} moves the data aside. In the last three phases, no server starts until an operator
-     * runs {@code rollcall volume}.
+     * <p>Each return to {@code NEW} moves the data aside. In {@code ENDED}, {@code COPY} and {@code LOCKED_OUT}, no
+     * server starts until an operator runs {@code rollcall volume}.
      */
     enum Phase {
         /** No server has been started. */
@@ -45,9 +46,11 @@ record VolumeState(
         BOOTSTRAPPING,
         /** The node is joining a confirmed cluster, and has never been ready. */
         JOINING,
-        /** The data was adopted, so members may be running that the gateway does not list. */
+        /**
+         * The data is from a cluster that was formed without Rollcall, whose other members may still run unsupervised.
+         */
         ADOPTING,
-        /** An operator has told this member to form the cluster again, and no check has passed since. */
+        /** An operator has run {@code rollcall volume recover} on this volume, and no check has passed since. */
         FORCING,
         MEMBER,
         /** Another process was running as this node. */
@@ -64,9 +67,15 @@ record VolumeState(
     }
 
     enum Mark {
-        /** The node has offered its position. Until it is ready, its server must not restore its old quorum. */
+        /**
+         * The node has published its position for a recovery. Until it is ready again, its server must not restore its
+         * old quorum, which would compete with the recovered cluster.
+         */
         OFFERED,
-        /** The gateway has shown a reason not to start, which an outage must not hide. */
+        /**
+         * The server may start only while the gateway is reachable. The gateway has shown a reason not to start, or the
+         * node's address has changed, and only the gateway can show that starting is safe.
+         */
         NEEDS_GATEWAY,
         /** An operator has given up the node's earlier data. */
         EMPTIED,
