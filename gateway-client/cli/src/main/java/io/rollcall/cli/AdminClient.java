@@ -38,7 +38,10 @@ import javax.net.ssl.SSLHandshakeException;
 /** Calls the administration API. Every failure is an {@link AdminException}. */
 final class AdminClient {
 
-    /** A gateway that was started by the previous line of a script needs a few seconds before it listens. */
+    /**
+     * How long to retry a gateway that cannot be reached. If a script has just started the gateway, it needs a few
+     * seconds before it listens.
+     */
     static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
 
     static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -89,8 +92,9 @@ final class AdminClient {
             if (file.authorities().isEmpty()) {
                 return SSLContext.getDefault();
             }
-            // If the handshake lists the gateway's CA (RFC 8446 §4.2.4), the console presents a certificate from that
-            // CA instead of console-certificate. The JDK reads this property only once, before its first handshake.
+            // A console with its own console-certificate presents a certificate from the gateway's CA only to a client
+            // that lists this CA in the handshake (RFC 8446 §4.2.4), so turn that extension on. The JDK reads the
+            // property only once, before its first handshake.
             System.getProperties().putIfAbsent("jdk.tls.client.enableCAExtension", "true");
             return ServerTrust.in(file.path().toString(), file.authorities()).sslContext();
         } catch (GeneralSecurityException e) {
@@ -131,7 +135,8 @@ final class AdminClient {
 
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(file.url() + "/api/v1" + path));
-        // Only the proxy receives this header. With an Authenticator, Java 17 would drop the Authorization header.
+        // Set the proxy's credentials as a header, which the JDK sends only to the proxy. The usual way is an
+        // Authenticator, but with one, Java 17 drops the request's Authorization header.
         route.proxyCredentials()
                 .map(it -> (it.getUserName() + ":" + new String(it.getPassword())).getBytes(StandardCharsets.UTF_8))
                 .map(Base64.getEncoder()::encodeToString)
@@ -140,8 +145,8 @@ final class AdminClient {
     }
 
     /**
-     * Repeats a request only if it was not sent, so that a change is never applied twice. The limit is a time,
-     * because an attempt to reach a host that is gone takes seconds to fail.
+     * Sends a request, and repeats it only if no connection was established, so that a change is never applied twice.
+     * The retries are limited by time instead of by count, because each attempt can take seconds to fail.
      */
     private JsonNode call(HttpRequest request, boolean isChange) {
         long start = nanoTime.getAsLong();

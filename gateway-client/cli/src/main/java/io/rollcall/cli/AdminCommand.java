@@ -66,7 +66,10 @@ abstract class AdminCommand implements Callable<Integer> {
                 output);
     }
 
-    /** Returns the text that a suggested command needs in order to use the same credentials. */
+    /**
+     * Returns the {@code --admin} option to append to a command that a message suggests, so that the suggested command
+     * uses the same credentials. Returns an empty string if it needs no option.
+     */
     final String adminOption() {
         return admin == null || admin.toString().equals(System.getenv("ROLLCALL_ADMIN")) ? "" : " --admin " + admin;
     }

@@ -97,7 +97,8 @@ final class ApiTokenCommand {
                     "lifetime",
                     lifetime);
             try {
-                // The secret is sent only once, so the file comes first. Only its owner can read a temporary file.
+                // The gateway sends the token only once, so create the file before the request, in case that fails. A
+                // temporary file is readable only by its owner.
                 Path unfinished = Files.createTempFile(file.toAbsolutePath().getParent(), ".api-token", "");
                 try {
                     Files.writeString(

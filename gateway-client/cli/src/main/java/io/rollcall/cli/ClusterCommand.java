@@ -66,7 +66,7 @@ final class ClusterCommand {
 
         @Override
         void run(AdminClient api) {
-            // The API reads 32 bits, and would report a larger number as malformed instead of too long.
+            // The API expects a 32-bit number. Cap the value, so that the error says "too long" instead of "malformed".
             int seconds = (int) Math.min(duration.toSeconds(), Integer.MAX_VALUE);
             JsonNode mute = api.send("POST", path("mute"), Map.of("duration", seconds, "reason", reason));
             output.print(

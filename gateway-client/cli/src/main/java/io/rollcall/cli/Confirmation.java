@@ -12,7 +12,9 @@ final class Confirmation {
     @Option(names = "--yes", description = "Makes the change without asking. Required without a terminal.")
     private boolean isConfirmed;
 
-    /** Returns whether the user is asked, so that the state can change for a long time after it was described. */
+    /**
+     * Returns whether the command asks the user. The answer can take a long time, during which the cluster may change.
+     */
     boolean isInteractive() {
         return !isConfirmed;
     }

@@ -49,7 +49,9 @@ final class Diagnostics implements AutoCloseable {
     private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
     private static final List<String> READ_ONLY_REASONS = List.of("NOT_OWNER", "NOT_READY");
 
-    /** A running client or sidecar starts a renewal within this time after it is due. */
+    /**
+     * How long a renewal may be overdue before the check warns. A running client or sidecar starts it within this time.
+     */
     private static final Duration RENEWAL_TOLERANCE = Duration.ofSeconds(15);
 
     private final Route route;
@@ -189,12 +191,14 @@ final class Diagnostics implements AutoCloseable {
         try {
             health = client.health();
         } catch (GatewayException e) {
-            // A gateway that cannot reach or become the owner fails its health check, but it still serves reads.
+            // A gateway that can neither reach the namespace's owner nor become the owner fails its health check. It
+            // still serves reads, so this is only a warning.
             return e.reason().filter(READ_ONLY_REASONS::contains).isPresent()
                     ? Finding.warning("TLS", "connected with mutual TLS and HTTP/2, but " + e.getMessage())
                     : failedCall("TLS", e);
         }
-        // The gateway read its clock at some time during the call, which also includes a slow first handshake.
+        // The gateway read its clock at some unknown moment during the call, which can take long because it includes
+        // the TLS handshake. Count only the part of the difference that the call's duration cannot explain.
         Duration skew = Collections.max(List.of(
                 Duration.ZERO,
                 Duration.between(health.time(), before),
@@ -248,7 +252,10 @@ final class Diagnostics implements AutoCloseable {
         }
     }
 
-    /** A gateway that is behind refuses every call, so that refusal is reported as a failure of the state check. */
+    /**
+     * Turns a failed call into a finding. A gateway whose state is outdated refuses every call, so that refusal is
+     * attributed to the step "state", whichever step made the call.
+     */
     private static Finding failedCall(String step, GatewayException failure) {
         return failure.reason().equals(Optional.of("GATEWAY_BEHIND"))
                 ? Finding.failure(
@@ -270,7 +277,8 @@ final class Diagnostics implements AutoCloseable {
                         "node " + nodeId + " is running, and a test registration would replace its session;"
                                 + " stop the node or omit --register");
             }
-            // An eligible node could receive the bootstrap grant, and joining nodes would connect to it.
+            // Register as a listed service. A leader-eligible node could receive the bootstrap grant, and joining nodes
+            // would then try to connect to this test.
             try (NodeSession session = client.register(NodeDescription.of(client.localAddress(), 1))) {
                 return Finding.ok(
                         "registration",

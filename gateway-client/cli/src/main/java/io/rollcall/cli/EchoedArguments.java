@@ -6,9 +6,15 @@ import java.util.Set;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Prepares a command's arguments for a message that repeats them, and that may end up in a log. */
+/**
+ * Removes secrets from a command's arguments, so that an error message can repeat the command. Such a message may end
+ * up in a log.
+ */
 final class EchoedArguments {
-    /** The labels of the arguments that may hold a secret. The commands that {@code run} starts may have a password. */
+    /**
+     * The labels of the arguments that may hold a secret. They include the server's command and the hooks of
+     * {@code rollcall run}, which may contain a password.
+     */
     private static final Set<String> SECRET_LABELS = Set.of("JOIN-TOKEN", "CMD", "COMMAND");
 
     private EchoedArguments() {}
@@ -29,7 +35,7 @@ final class EchoedArguments {
                 }
             }
         }
-        // A join token may also have been given in place of another argument, such as its ID.
+        // Also hide a join token that the user has passed in the wrong place, for example instead of a token's ID.
         arguments.replaceAll(argument -> argument.replaceAll("rollcall1\\.\\S*\\.[\\w-]{43}\\S*", "JOIN-TOKEN"));
         return arguments;
     }

@@ -47,7 +47,8 @@ abstract class EitherPortCommand extends AdminCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        // An option that is silently ignored could direct the command to another gateway than the user intends.
+        // Refuse the options of the other form instead of ignoring them. With an ignored --target or --admin, the
+        // command could act on a different gateway than the user intends.
         if (namespace().isPresent()) {
             nodePortOption().ifPresent(option -> {
                 throw new IllegalArgumentException(
@@ -73,7 +74,7 @@ abstract class EitherPortCommand extends AdminCommand {
         return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
-    /** Returns one of the given options that apply only to the node port. */
+    /** Returns an option on the command line that applies only to the node port, if there is one. */
     final Optional<String> nodePortOption() {
         return Objects.requireNonNull(spec.mixins().get("gateway")).options().stream()
                 .map(OptionSpec::longestName)
@@ -86,7 +87,7 @@ abstract class EitherPortCommand extends AdminCommand {
         return "/namespaces/" + NamespacedCommand.segment(namespace().orElseThrow()) + "/" + route;
     }
 
-    /** Reads the statistics, which also moves the client to a gateway that responds and is current (R2). */
+    /** Reads the statistics. As a side effect, the client fails over if its gateway is down or has stale state (R2). */
     final Stats stats(GatewayClient client) {
         Stats stats = client.stats();
         output.warnIfStale(stats.age());

@@ -152,7 +152,7 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         if ("-".equals(joinToken)) {
             return Optional.of(new String(System.in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8));
         }
-        // The variable is not picocli's default value, so that no help or error message can quote it.
+        // Read the variable here, and not as picocli's default value, which help and error messages would print.
         return Optional.ofNullable(joinToken).or(() -> Optional.ofNullable(System.getenv("ROLLCALL_JOIN_TOKEN"))
                 .filter(text -> !text.isBlank()));
     }

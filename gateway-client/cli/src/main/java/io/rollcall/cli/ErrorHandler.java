@@ -111,8 +111,9 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
     }
 
     /**
-     * Names the environment variables that have supplied these options, if a leftover one could explain the failure.
-     * Their values are omitted, because they may be pasted secrets.
+     * Returns a note that names the environment variables which supplied these options, or an empty string. A forgotten
+     * variable can explain an unreachable gateway or refused credentials. The values are omitted, because a user may
+     * have put a secret there by mistake.
      */
     private static String sources(CommandLine line, int exitCode, List<String> options) {
         List<String> variables = options.stream()

@@ -38,7 +38,10 @@ final class EvictCommand extends EitherPortCommand {
     @Mixin
     private NodeChange change = new NodeChange();
 
-    /** A namespace's name can be a number. In that case, only the credentials show what the first argument is. */
+    /**
+     * Returns the first argument if it names a namespace. A number can be either a node or a namespace, so in that case
+     * the kind of credentials decides.
+     */
     @Override
     Optional<String> namespace() {
         String first = arguments.get(0);

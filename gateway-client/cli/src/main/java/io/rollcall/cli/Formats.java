@@ -37,12 +37,15 @@ final class Formats {
         return node.path("capabilities").valueStream().map(JsonNode::asText).toList();
     }
 
-    /** Returns why a node is not ready, followed by the node's own words, or an empty string. */
+    /** Returns why a node is not ready, followed by the message that the node has reported, or an empty string. */
     static String reason(JsonNode node) {
         return (node.path("reason").asText().replace('_', ' ') + quotation(node, " ")).strip();
     }
 
-    /** Returns the introduction and the quoted {@code message} of a node or an issue, or an empty string. */
+    /**
+     * Returns the {@code message} of a node or an issue in quotes, after the given introduction. Returns an empty
+     * string if there is no message.
+     */
     static String quotation(JsonNode object, String introduction) {
         String message = object.path("message").asText();
         return message.isEmpty() ? "" : introduction + Printable.quotation(message);

@@ -93,7 +93,10 @@ final class GatewayOptions {
                 .filter(enrollment -> enrollment.state().isPresent());
     }
 
-    /** Returns the directory. Unlike a library, a command that runs as root does not even read another user's. */
+    /**
+     * Returns the directory, but throws if this process runs as root and another user owns it. This is stricter than
+     * the client library, which would use that directory read-only.
+     */
     static Path checkOwner(Path directory) {
         new EnrollmentDirectory(EnrollmentDirectory.absolute(directory)).checkOwner();
         return directory;
@@ -147,14 +150,15 @@ final class GatewayOptions {
 
     /** Loads the credentials and returns a client, which connects on its first call. */
     GatewayClient open() {
-        // Without addresses, the client uses those of an enrolled directory, after any renewal that it needs first.
+        // For an enrolled directory, pass no addresses. The client then reads them from the directory, after it has
+        // renewed expired credentials, which may bring newer addresses.
         return open(
                 targets == null && key == null && token == null && enrollment().isPresent() ? List.of() : targets());
     }
 
     GatewayClient open(List<String> addresses) {
-        // gRPC would log a stack trace for each error that the commands already report, and Netty would report a
-        // noexec temporary directory in every command.
+        // Silence gRPC and Netty. gRPC would log a stack trace for each error that the command already reports, and
+        // Netty would warn in every command if the temporary directory is mounted noexec.
         LIBRARY_LOG.setLevel(Level.OFF);
         GatewayClientBuilder builder =
                 GatewayClient.builder().targets(addresses).credentials(files()).deadline(timeout());

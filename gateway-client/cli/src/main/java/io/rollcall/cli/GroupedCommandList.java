@@ -17,7 +17,8 @@ final class GroupedCommandList implements IHelpSectionRenderer {
     @Override
     public String render(Help help) {
         StringBuilder text = new StringBuilder();
-        // One table for all groups aligns their columns. A row starts with two spaces and the command's name.
+        // Insert the headings into picocli's single table, so that all groups have the same column widths. Each row
+        // starts with two spaces and the command's name.
         help.commandList().lines().forEach(line -> {
             String heading = HEADINGS.get(line.replaceFirst("^  (?:\\e\\[\\d+m)?([a-z-]+).*", "$1"));
             if (heading != null) {

@@ -17,11 +17,12 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Makes the JDK's {@code HttpClient} offer {@code http/1.1} in ALPN (RFC 7301), by which a load balancer that serves all
- * ports on one recognizes the console's clients.
+ * Makes the JDK's {@code HttpClient} offer {@code http/1.1} in ALPN (RFC 7301). A load balancer that serves all of the
+ * gateway's ports on one port uses that offer to route the connection to the console.
  *
- * <p>That client discards the protocols in its {@link SSLParameters}, and sends the extension only for HTTP/2. Over
- * HTTP/2, the console accepts 64 KiB per round trip, so the upload of a large CRL from a remote site would time out.
+ * <p>{@code HttpClient} ignores the protocols in its {@link SSLParameters}, and uses ALPN only if HTTP/2 is enabled.
+ * Enabling HTTP/2 is no solution: the console then accepts only 64 KiB per round trip, so the upload of a large CRL
+ * from a remote site would time out.
  */
 final class Http1SslContext extends SSLContext {
     Http1SslContext(SSLContext delegate) {

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads JSON, and writes it as printable ASCII. Escapes preserve every value in any locale, and keep a server's control
- * characters away from the terminal.
+ * Reads JSON, and writes it as printable ASCII. All other characters are escaped, so that the output is the same in
+ * every locale, and a server's control characters cannot reach the terminal.
  */
 final class Json {
     private static final JsonMapper MAPPER =

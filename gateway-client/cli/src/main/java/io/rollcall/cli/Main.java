@@ -72,7 +72,8 @@ public final class Main {
         try {
             ProxyVariables.install(System.getenv());
         } catch (IllegalArgumentException e) {
-            // Like gRPC, continue without a proxy. The variable may be meant for programs that support other kinds.
+            // If the proxy's URL is unusable, continue without a proxy, as gRPC does. The variable may be meant for
+            // other programs, which support more kinds of proxies.
             System.err.println("rollcall: ignoring the proxy in the environment (" + e.getMessage() + ")");
         }
         // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
@@ -96,7 +97,8 @@ public final class Main {
         line.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
         try {
             int exitCode = line.execute(args);
-            // The output of "run" is only a log, and its exit code decides whether the service is restarted.
+            // A failed write to standard output fails the command, except for "run". Its output is only a log, and its
+            // exit code must stay intact, because it decides whether the service manager restarts it.
             return line.getOut().checkError() && !(args.length > 0 && args[0].equals("run"))
                     ? errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED)
                     : exitCode;

@@ -181,7 +181,10 @@ final class NamespaceCommand {
             options.warnIfRisky(output);
         }
 
-        /** A user who wants to admit a second StatefulSet would otherwise lock out the first one. */
+        /**
+         * Asks for confirmation if the new rule is for other pods. A namespace has only one rule, so a user who means
+         * to admit a second StatefulSet would lock out the first one.
+         */
         private void confirmReplacement(JsonNode current, Map<?, ?> next) {
             boolean hasOtherPods = Stream.of("namespace", "service_account", "stateful_set", "issuer")
                     .anyMatch(field -> !current.path(field).asText().equals(Objects.toString(next.get(field), "")));

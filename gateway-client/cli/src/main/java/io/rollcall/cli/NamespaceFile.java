@@ -35,7 +35,8 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
             }
             return new NamespaceFile(path, Json.fields(sections));
         } catch (IOException e) {
-            // The parser's message quotes the file, which could be a secret that was named by mistake.
+            // Report only the line number. The parser's own message quotes the content, and the user may have named a
+            // file with a secret by mistake.
             String line = e instanceof JacksonException syntax && syntax.getLocation() != null
                     ? " in line " + syntax.getLocation().getLineNr()
                     : "";
@@ -69,7 +70,10 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         return Map.of("definition", section, "files", files);
     }
 
-    /** Like the gateway, does not resolve links in the YAML file's path. Kubernetes replaces their targets. */
+    /**
+     * Resolves a file name relative to the YAML file's directory. Like the gateway, this method does not follow
+     * symbolic links in that path, because Kubernetes updates mounted files by changing the links' targets.
+     */
     private Path resolve(String name) {
         return path.toAbsolutePath().normalize().resolveSibling(name);
     }

@@ -9,7 +9,10 @@ import picocli.CommandLine.Parameters;
 /** An administration command whose first argument is a namespace. */
 abstract class NamespacedCommand extends AdminCommand {
 
-    /** The API requires a reason for a revocation, but a command that responds to an incident should be short. */
+    /**
+     * The reason that is sent without {@code --reason}. The API requires one, but an operator who responds to an
+     * incident should not have to type it.
+     */
     static final String DEFAULT_REASON = "no reason given";
 
     @Parameters(index = "0", paramLabel = "NAMESPACE", description = "Name of the namespace.")

@@ -3,8 +3,8 @@ package io.rollcall.cli;
 import io.rollcall.client.internal.connection.NettyChannels;
 
 /**
- * Stops the threads that wait for sockets. HotSpot delays its exit by 300 ms while any thread is in native code, which
- * is a quarter of a short command's time.
+ * Stops the threads that wait for sockets, so that the JVM exits sooner. HotSpot delays its exit by 300 ms if any
+ * thread is in native code, and that would be a quarter of a short command's run time.
  */
 final class NetworkThreads {
     private NetworkThreads() {}
@@ -12,7 +12,7 @@ final class NetworkThreads {
     /** Affects the whole JVM, so call this only just before it exits. */
     static void stop() {
 
-        // Java 17's HttpClient cannot be closed.
+        // Java 17's HttpClient cannot be closed, so interrupt its selector thread instead.
         Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().endsWith("-SelectorManager"))
                 .forEach(Thread::interrupt);

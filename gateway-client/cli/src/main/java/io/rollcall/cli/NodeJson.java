@@ -60,7 +60,10 @@ final class NodeJson {
                 .put("leader_eligible", node.leaderEligible());
     }
 
-    /** A leader-eligible node is not ready before the bootstrap node (B3), nor after its epoch has ended (B7). */
+    /**
+     * Returns whether a leader-eligible node counts as joining, whatever it has reported itself. That is the case while
+     * the bootstrap node is still creating the cluster (B3), and after the node's epoch has ended (B7).
+     */
     static boolean awaitsBootstrap(ClusterView view, Node node) {
         boolean isBeingCreated = !view.bootstrapConfirmed()
                 && view.find(view.bootstrapNodeId().orElse(-1))

@@ -96,7 +96,7 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
         print(nodes, ClusterJson.status(client.namespace(), view, stats, summary), stats.age());
     }
 
-    /** Follows the rules of the API's parameter {@code text}. */
+    /** Applies {@code --search} with the same rules as the administration API's parameter {@code text}. */
     private boolean matchesSearch(JsonNode node) {
         String text = search.strip();
         List<String> details = new ArrayList<>(Formats.capabilities(node));
@@ -113,7 +113,7 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
         if (output.isJson()) {
             nodes.forEach(node -> output.json(Formats.withAge(node, age)));
         } else if (template != null) {
-            // Templates produce peer lists and hosts files, which must not contain dead nodes.
+            // A template usually produces a peer list or a hosts file, so omit dead nodes unless --state selects them.
             nodes.stream()
                     .filter(node -> !state.isEmpty() || Formats.holdsLease(node))
                     .map(template::line)

@@ -53,7 +53,10 @@ final class NodeOptions {
                 .orElse(0);
     }
 
-    /** Accepts a loopback address with a warning, because a whole cluster may run on the gateway's machine. */
+    /**
+     * Returns the node's description. If the detected host is a loopback address, this method only warns, because the
+     * whole cluster may run on the gateway's machine.
+     */
     NodeDescription describe(String host, Consumer<String> warnings) {
         if (host().isEmpty() && Host.isLoopback(host)) {
             warnings.accept("other machines cannot reach this node at the loopback address " + host

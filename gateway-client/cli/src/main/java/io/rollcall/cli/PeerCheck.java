@@ -74,7 +74,10 @@ final class PeerCheck {
         return findings;
     }
 
-    /** Prefers unready nodes. The choice is otherwise random, so that repeated runs cover a large cluster. */
+    /**
+     * Chooses the nodes to check. Unready nodes come first, and the rest are random, so that repeated runs cover a
+     * large cluster.
+     */
     private List<Node> select(List<Node> peers) {
         List<Node> shuffled = new ArrayList<>(peers);
         Collections.shuffle(shuffled, random);
@@ -86,7 +89,8 @@ final class PeerCheck {
     }
 
     private CompletableFuture<Optional<String>> findFault(Node peer, List<Node> nodes) {
-        // A connection to a shared address proves nothing, because it may reach the other node, such as this one.
+        // If two nodes advertise the same address, report that instead of connecting. A successful connection would
+        // prove nothing, because it might have reached the wrong node.
         Optional<String> shared = nodes.stream()
                 .filter(other -> other.id() != peer.id() && other.status() == NodeStatus.ACTIVE)
                 .filter(other -> other.port() == peer.port() && other.host().equalsIgnoreCase(peer.host()))

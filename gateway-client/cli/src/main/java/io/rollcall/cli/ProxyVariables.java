@@ -43,7 +43,7 @@ final class ProxyVariables extends ProxySelector {
     }
 
     private static void authenticate(PasswordAuthentication credentials) {
-        // By default, the JDK sends no password to open a tunnel.
+        // By default, the JDK refuses to send a Basic password in the CONNECT request that opens a tunnel.
         System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
         Authenticator.setDefault(new Authenticator() {
             @Override

@@ -111,7 +111,7 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
         while (true) {
             try {
                 if (node.host().isEmpty()) {
-                    client.stats(); // Until the gateway responds, the route may change, as when a VPN starts.
+                    client.stats(); // Wait for the gateway first: a VPN may still change the route to it.
                 }
                 String host = node.host().orElseGet(client::localAddress);
                 client.register(node.describe(host, text -> output.event("warning", text)), this, gateway.timeout());

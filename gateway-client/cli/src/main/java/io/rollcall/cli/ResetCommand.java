@@ -64,7 +64,8 @@ final class ResetCommand extends EitherPortCommand.OnCluster {
                     ExitCode.REFUSED, "NODES_RUNNING", "nothing was changed: " + problem + ", or pass --force.");
         }
         confirmation.require(output, "Reset the cluster of " + namespace + "?", Consequences.ofReset(epoch, running));
-        // A user who has confirmed the reset of a stopped cluster has not agreed to stop one that has since returned.
+        // If the user was asked while no node was running, do not force the reset. The cluster may have started again
+        // since, and the user has not agreed to stop it.
         request.accept(isForced && (running > 0 || !confirmation.isInteractive()));
         output.print(
                 Json.fields(Json.object().put("namespace", namespace).put("epoch", epoch + 1)),

@@ -190,7 +190,10 @@ final class RunCommand extends GatewayCommand {
         }
     }
 
-    /** An enrolled node continues after any failure that is not final, because the gateway may be down or restored. */
+    /**
+     * Enrolls the node, or verifies its enrollment. If the verification fails, an enrolled node starts anyway, because
+     * the gateway may only be down or restored from a backup. The exception is a key that was revoked or replaced.
+     */
     private void enroll(Duration retryDelay) throws InterruptedException {
         String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");
         boolean isEnrolled = gateway.enrollment().isPresent();
@@ -218,7 +221,7 @@ final class RunCommand extends GatewayCommand {
         }
     }
 
-    /** Omits repetitions, because the supervisor logs what it waits for at each attempt. */
+    /** Prints a message unless it repeats the previous one. The supervisor logs what it waits for at every attempt. */
     private synchronized void log(String message) {
         if (!message.equals(lastMessage)) {
             lastMessage = message;

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts an argument to the path of a secret's file. The file must exist, because later errors show the path. */
+/**
+ * Converts an argument to the path of a file that holds a secret. A user may pass the secret itself by mistake, and
+ * later errors would print it as a path. A missing file is therefore refused here, without quoting the argument.
+ */
 final class SecretFileConverter implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {

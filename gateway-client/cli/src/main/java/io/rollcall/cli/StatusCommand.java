@@ -74,7 +74,8 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
         } else if (wait == null) {
             return show();
         }
-        // The timeouts and retries of the requests could exceed the wait by more than a minute.
+        // Run the requests on another thread, so that --wait is a hard limit. Their own timeouts and retries could
+        // exceed it by more than a minute.
         FutureTask<Integer> task = new FutureTask<>(this::show);
         new Thread(task, "status").start();
         try {

@@ -19,7 +19,10 @@ final class TrustWatch {
     static final Duration POLL_PERIOD = Duration.ofSeconds(1);
     private static final int POLLS_AFTER_OUTAGE = 5;
 
-    /** A refusal is rarely temporary, and each attempt counts against the API token's rate limit. */
+    /**
+     * The pause after the gateway has refused a namespace. It is long because a refusal is rarely temporary, and each
+     * attempt counts against the API token's rate limit.
+     */
     private static final int POLLS_AFTER_REFUSAL = 60;
 
     /** @param duePoll the number of the poll that sends the content with this digest */

@@ -42,7 +42,7 @@ final class VolumeCommand {
     }
 
     private static Volume open(Path directory) throws IOException {
-        // For a mistyped path, the system's error is more useful than the advice to create the volume.
+        // Check the path first. If it is mistyped, "no such file" is more useful than Volume's advice to create it.
         directory.getFileSystem().provider().checkAccess(directory);
         return new Volume(directory);
     }

@@ -102,7 +102,10 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
         }
     }
 
-    /** Formats a node only if its entry has changed, or the bootstrap on which its state depends. */
+    /**
+     * Returns whether the node's line has changed. To save time in a large cluster, the line is formatted only if the
+     * node's entry has changed, or the bootstrap state on which the line depends.
+     */
     private static boolean hasNewText(ClusterView before, ClusterView view, Node node) {
         Node old = before.allNodes().get(node.id());
         if (old == null) {
@@ -124,7 +127,8 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
 
     @Override
     public void outage(GatewayException cause) {
-        // A later refusal is retried, because credentials that have worked are usually about to be renewed.
+        // Exit only if the watch is refused before its first view. A later refusal is retried, because credentials that
+        // have worked before are usually about to be renewed.
         if (previous == null && !cause.isTransient()) {
             refusal = cause;
             shutdown.countDown();

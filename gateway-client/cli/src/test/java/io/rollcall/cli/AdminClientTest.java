@@ -98,7 +98,7 @@ class AdminClientTest {
             assertThat(Duration.ofNanos(clock.getAsLong())).isEqualTo(AdminClient.RETRY_TIMEOUT);
         }
 
-        // A TLS socket reads the first byte of the request, and a plain socket that of the handshake.
+        // Each server reads one byte: the plain one from the TLS handshake, and the TLS one from the request.
         Iterator<ServerSocketFactory> servers = List.of(
                         ServerSocketFactory.getDefault(),
                         tlsServer(ca.certificate(CertificateSpec.server("CN=gateway"))))

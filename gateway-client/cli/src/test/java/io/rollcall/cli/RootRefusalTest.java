@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that root refuses another user's paths. {@code RootIT} has the controls, which run the printed commands. */
+/**
+ * Tests that a command which runs as root refuses another user's paths. {@code RootIT} checks that the commands which
+ * the refusals suggest do work.
+ */
 @Tag("e2e")
 class RootRefusalTest {
     private static final String JOIN_TOKEN = "rollcall1.YQ.alpha." + "p".repeat(43) + ".abcdefghijkl." + "s".repeat(43);

@@ -38,7 +38,7 @@ public final class LocalAddress {
         while (!isLocal(previous)) {
             try {
                 if (volume != null) {
-                    client.stats(); // Until the gateway responds, the route may change, as when a VPN starts.
+                    client.stats(); // Wait for the gateway first: a VPN may still change the route to it.
                 }
                 if (isLocal(previous)) {
                     break; // The network came up during the call.

@@ -259,8 +259,8 @@ final class MemberRules {
 
     /**
      * Refuses or delays the start if another node has this node's address (S3). Servers identify a member by its
-     * address, so a new node would take that member's place. This happens if a configuration was copied, or if the
-     * member's volume is not mounted.
+     * address, so a new node would take that member's place. A new node can have a member's address if a configuration
+     * was copied, or if the member's volume is not mounted.
      */
     private Optional<Decision> checkAddress() {
         String address = HostPort.text(self.address().host(), self.address().port());

@@ -146,7 +146,7 @@ public final class MemberSupervisor {
 
     private void report(Observation.Health health) {
         Objects.requireNonNull(membership).report(decision.state(), health);
-        if (decision.state().phase() == Phase.MEMBER) { // The writes to an unconfirmed bootstrap may be abandoned.
+        if (decision.state().phase() == Phase.MEMBER) { // Attract no clients to an unconfirmed bootstrap.
             node.endpoint().update(health);
         }
     }

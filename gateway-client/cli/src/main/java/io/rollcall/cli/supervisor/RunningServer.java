@@ -41,7 +41,7 @@ final class RunningServer {
             while (true) {
                 Thread.sleep(check.delay().toMillis());
                 check.run(
-                        variables.apply(health.hasPassed() ? Role.RESTART : role)); // No check creates a cluster twice.
+                        variables.apply(health.hasPassed() ? Role.RESTART : role)); // A check must not bootstrap twice.
                 health = check.health();
             }
         } catch (InterruptedException stopped) {

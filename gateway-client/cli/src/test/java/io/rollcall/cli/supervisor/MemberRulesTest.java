@@ -52,10 +52,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Has a row for each branch of {@link MemberRules}, {@link VolumeRules} and {@link CaRules}. {@link Situation} describes
- * the defaults, and {@link RuleRow} what every row checks. Node 9 is an outsider, which is not in {@code --members}.
+ * Tests each branch of {@link MemberRules}, {@link VolumeRules} and {@link CaRules} with a row of a table. A row gives
+ * a {@link Situation}, and the decision that it must lead to (see {@link RuleRow}). Node 9 is an outsider, which is not
+ * in {@code --members}.
  *
- * <p>{@code scripts/mutate supervisor} finds the conditions that no row depends on.
+ * <p>Run {@code scripts/mutate supervisor} to find conditions that no row tests.
  */
 class MemberRulesTest {
     private static final String OTHER_CLUSTER = "an operator, because node 2 belongs to another cluster";
@@ -632,7 +633,7 @@ class MemberRulesTest {
         return volume(BOOTSTRAPPING).runs(BOOTSTRAP, PASSING);
     }
 
-    /** Both other members have been offering their positions since this supervisor started. */
+    /** Returns the situation of the last running server: both other members have stopped, and offer their positions. */
     private static Situation lastRunning(Phase phase, Role role, Situation.Check check) {
         return volume(phase).withRecovery().runs(role, check).sees(offering(2, 5), offering(3, 5));
     }

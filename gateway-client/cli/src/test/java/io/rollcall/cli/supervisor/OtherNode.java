@@ -13,7 +13,9 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Builds a node for the tables. By default, it is active at {@code dbID:1}, in the cluster "a" with the CA "ca". */
+/**
+ * Builds another node for a test. By default, node N is active at {@code dbN:1}, in the cluster "a" with the CA "ca".
+ */
 final class OtherNode {
     private final int id;
     private final Map<String, String> metadata = new HashMap<>();
@@ -43,7 +45,9 @@ final class OtherNode {
         return stopped(id).publishes("role", "restart");
     }
 
-    /** Returns a node that has the ticket 1, and has confirmed the round of three such tickets. */
+    /**
+     * Returns a node that takes part in a recovery. Like all three members it has the ticket 1, so their round is 3.
+     */
     static OtherNode offering(int id, long position) {
         return stopped(id).publishes("offer", "position " + position + ", ticket 1, round 3");
     }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class SimulatedCluster {
     static final String OUTSIDER = "outsider";
 
-    /** Is in the list of a cluster that needs no recovery, although no member has this ID. */
+    /** An ID that no member has, but that is in {@code --members} if the cluster needs no recovery. */
     static final int SPARE_ID = 7;
 
     final SplittableRandom random;
