@@ -97,7 +97,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private void onView(ClusterView view) {
-        // A request for the next epoch is pointless while another run has ready members, which this view omits.
+        // The requester gets the view with the nodes of all runs. While another run has ready members, which this
+        // member's own view omits, it is pointless to request the next epoch.
         session.watch().unfilteredView().ifPresent(requester::onView);
         onChange();
     }
@@ -118,7 +119,8 @@ public final class ClusterMember implements AutoCloseable {
         boolean isBootstrapping = content.state() == EpochFile.State.BOOTSTRAPPING;
         stored = new ClusterStart(content.epoch(), isBootstrapping, true, List.of());
         hasBeenReady = content.state() == EpochFile.State.READY;
-        // An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
+        // A gateway that has lost its state takes over the epoch that a member reports (B7). Report none during a
+        // bootstrap, because the cluster does not exist until the gateway has confirmed it.
         if (!isBootstrapping) {
             loop.setMemberOfEpoch(content.epoch());
         }
@@ -257,7 +259,8 @@ public final class ClusterMember implements AutoCloseable {
         return loop.latest()
                 .filter(registration -> loop.state() != SessionState.REJOINING)
                 .flatMap(registration -> StartFinder.find(registration, view(), hasBeenReady))
-                // The gateway can refuse a ready report before the session or the watch has noticed the new epoch.
+                // Skip a start whose ready report was refused because its epoch has ended. That refusal can arrive
+                // before the session or the watch has noticed the new epoch.
                 .filter(start -> !reports.hasEnded(start));
     }
 
@@ -282,7 +285,7 @@ public final class ClusterMember implements AutoCloseable {
         if (loop.state().isTerminal()) {
             return true;
         }
-        // A registration in a lower epoch means that the gateway has lost its data.
+        // Any other epoch ends the start, even a lower one, which means that the gateway has lost its data.
         return !hasBeenReady
                 && (reports.hasEnded(start)
                         || loop.latest()
@@ -332,7 +335,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Takes back this node's ready report, or renews it (B9). An unready node remains a member of its epoch, and its
+     * Marks this member as unready, or as ready again (B9). An unready node remains a member of its epoch, and its
      * epoch file does not change. It cannot be the leader, and is not offered to joining nodes, xDS clients or
      * Prometheus. Never blocks; the latest value is sent in the background.
      *
@@ -433,9 +436,9 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but the member leaves permanently. After {@code close}, a member with an {@link
-     * EpochFile} keeps its cluster degraded or down until it returns (H1). If the session has already ended, or the
-     * gateway is unreachable, an operator must retire the member instead.
+     * Like {@link #close}, but the member leaves permanently. A member with an {@link EpochFile} that is merely closed
+     * is expected to return, and its cluster is degraded or down until then (H1). If the session has already ended, or
+     * the gateway is unreachable, the gateway does not learn of the retirement, and an operator must retire the member.
      */
     public void retire() {
         session.retire();
@@ -443,12 +446,12 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but the node stays listed as failed, so that its cluster is degraded or down (H2). Only the
-     * name of the exception's class is sent, because every node of the namespace can read it. As with {@code close},
-     * stop the node's server first, because a new cluster may start once all members have left (B4).
+     * Like {@link #close}, but the node stays listed as failed, so that its cluster is degraded or down (H2). Every
+     * node of the namespace can read the report, so it contains the exception's class name but not its message. As with
+     * {@code close}, stop the node's server first, because a new cluster may start once all members have left (B4).
      *
-     * <p>An {@link InterruptedException} is reported as an orderly stop. So is any exception if this thread is
-     * interrupted, or if the JVM is already shutting down.
+     * <p>The node reports an orderly stop instead of a failure if the cause is an {@link InterruptedException}, if this
+     * thread is interrupted, or if the JVM is already shutting down.
      */
     public void fail(Throwable cause) {
         session.fail(Crashes.describe(cause));

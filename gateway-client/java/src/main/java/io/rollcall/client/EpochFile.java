@@ -27,7 +27,7 @@ public final class EpochFile {
 
     private final Path file;
 
-    /** How far the node has come in the recorded epoch. */
+    /** The node's stage in the recorded epoch. */
     enum State {
         BOOTSTRAPPING,
         JOINING,
@@ -75,7 +75,8 @@ public final class EpochFile {
     }
 
     /**
-     * Makes the node a new node. Call this method only after the storage itself has been deleted.
+     * Deletes the file, so that the node counts as new at its next start. Call this method only after the storage
+     * itself has been deleted.
      *
      * @throws UncheckedIOException if the file cannot be deleted
      */

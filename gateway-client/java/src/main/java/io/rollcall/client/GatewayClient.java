@@ -120,7 +120,8 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Returns the IP address from which this machine reaches the gateways or their proxy. Without NAT, other nodes can
-     * usually connect to it. It is a loopback address only if no target has another route. Blocks for DNS lookups.
+     * usually connect to it. A loopback address is returned only if no gateway is reached through another address.
+     * Blocks for DNS lookups.
      *
      * @throws GatewayException a transient failure, if no target can be resolved or has a route
      */
@@ -302,9 +303,9 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * A handler for uncaught exceptions, which prints the stack trace and makes the JVM exit with code 1. Every node
-     * that a shutdown hook then deregisters reports the exception, as with {@link ClusterMember#fail}. That includes
-     * the nodes of adapters. If the JVM is already shutting down, this method only prints the stack trace.
+     * A handler for uncaught exceptions, which prints the stack trace and makes the JVM exit with code 1. If a shutdown
+     * hook then closes a client or an adapter, its node is listed as failed, as with {@link ClusterMember#fail}. If the
+     * JVM is already shutting down, this method only prints the stack trace.
      *
      * <pre>{@code
      * Thread.setDefaultUncaughtExceptionHandler(GatewayClient::exitWithFailure);

@@ -85,9 +85,10 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Makes {@link #build} enroll the directory. An enrolled directory uses the token only if the gateway has forgotten
-     * its key, or the key has expired. An application can therefore pass the same join token at every start, even
-     * after the token has expired. The client renews the credentials automatically, and needs no {@link #target}.
+     * Makes {@link #build} enroll the directory with a join token. Once the directory is enrolled, the token is used
+     * again only if the gateway no longer knows the node's key, or the key has expired. An application can therefore
+     * pass the same join token at every start, even after the token has expired. The client renews the credentials
+     * automatically, and needs no {@link #target}.
      *
      * @param directory where the key and the credentials are stored. It is created if it does not exist.
      * @throws IllegalArgumentException if the text is not a join token with a secret
@@ -113,8 +114,9 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Sets the unverified label that the gateway stores if the join token is used. The default is the host name.
-     * {@link #build} throws {@link IllegalArgumentException} unless the label has the form of a host name.
+     * Sets the machine's name, which the gateway stores at the enrollment as a label, without verifying it. The default
+     * is the host name. {@link #build} throws {@link IllegalArgumentException} unless the label has the form of a host
+     * name.
      */
     public GatewayClientBuilder machineName(String name) {
         this.machineName = Optional.of(name);
@@ -122,8 +124,9 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Sets the ID of a node that already has one, such as a legacy node. A new directory requests this ID, which the
-     * join token must permit. {@link #build} throws {@link CredentialsException} if the credentials are another node's.
+     * Requires the client to have this node ID. Use it for a node whose ID is already fixed, such as a legacy node. If
+     * the directory is not enrolled yet, the enrollment requests this ID, and the join token must permit it.
+     * {@link #build} throws {@link CredentialsException} if the credentials are another node's.
      *
      * @param nodeId 0 or more
      */
@@ -305,7 +308,10 @@ public final class GatewayClientBuilder {
         return new GatewayClient(identity, pool(targets, identity, files, dialers::get), limits, () -> {}, peerTls);
     }
 
-    /** A new certificate replaces a valid one only once it is valid too, which can happen without a change of a file. */
+    /**
+     * Keeps the current certificate if it is valid and the newly loaded one is not. This runs at each use, because the
+     * new certificate can become valid as time passes, without any change to its file.
+     */
     private static TlsDialer preferValid(TlsDialer latest, TlsDialer current) {
         return latest.invalidity().isPresent() && current.invalidity().isEmpty() ? current : latest;
     }
@@ -330,7 +336,8 @@ public final class GatewayClientBuilder {
             return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, announced, renewer);
         });
         ChannelPool pool = pool(addresses, identity, files, dialers::get);
-        // A client with only an idle watch makes no call that would notice the new files.
+        // Reconnect after each renewal. A client notices new files only when it makes a call, and a client with just an
+        // idle watch makes none.
         renewer.start(state -> pool.reconnectIfCredentialsChanged(), false);
         Supplier<PeerTls> peerTls =
                 () -> PeerTls.read(files.certificate(), () -> dialers.get().tls());

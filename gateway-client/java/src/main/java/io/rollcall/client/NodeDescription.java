@@ -93,8 +93,9 @@ public final class NodeDescription {
 
     /**
      * Returns a copy for a member of the named run, such as one repetition of an experiment. The member joins only
-     * members of that run, and its views omit the nodes of other runs. While another run is in progress, it waits (B10).
-     * Only {@link GatewayClient#join} accepts a run, without an epoch file and under the policy {@code when-empty}.
+     * members of that run, and its views omit the nodes of other runs. While another run is in progress, it waits
+     * (B10). A run requires {@link GatewayClient#join} without an epoch file, and the bootstrap policy
+     * {@code when-empty}.
      *
      * @param name 1 to 128 ASCII letters, digits or any of {@code .,:=+-_/@}
      */

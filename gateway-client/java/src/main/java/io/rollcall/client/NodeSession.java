@@ -31,8 +31,9 @@ public interface NodeSession extends AutoCloseable {
 
     /**
      * Replaces the node's address, capabilities and metadata. Never blocks. The latest description is sent in the
-     * background, and is retried during an outage or at the rate limit, after which updates are two seconds apart. If it
-     * exceeds a quota of the namespace, the listener receives {@link SessionListener#updateRefused}.
+     * background, and is retried during an outage. Once the node has hit its rate limit, its updates are sent two
+     * seconds apart. If the description exceeds a quota of the namespace, the listener receives
+     * {@link SessionListener#updateRefused}.
      *
      * @throws IllegalStateException if the session has ended
      */

@@ -84,7 +84,10 @@ public final class PeerTls {
         return new PeerTls(own, keys, authorities, peer -> peer.nodeId().equals(OptionalInt.of(nodeId)));
     }
 
-    /** Returns a key manager. If a server does not require client certificates, it logs an error and refuses. */
+    /**
+     * Returns a key manager. A server that uses it must require client certificates. If it does not, the key manager
+     * logs an error, and refuses every handshake.
+     */
     public X509ExtendedKeyManager keyManager() {
         return keys;
     }
@@ -99,7 +102,9 @@ public final class PeerTls {
         try {
             SSLContext context = SSLContext.getInstance(PeerTrustManager.PROTOCOL);
             context.init(new KeyManager[] {keys}, new TrustManager[] {trustManager()}, null);
-            // The JDK's client stores tickets even for an invalidated session. Zero would mean no limit.
+            // Peers must present a certificate in every handshake, so sessions must not be resumed. The JDK's client
+            // stores a ticket even for an invalidated session, so let tickets expire after one second. Zero would mean
+            // never.
             context.getClientSessionContext().setSessionTimeout(1);
             return context;
         } catch (GeneralSecurityException e) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The gateway's response to a registration. If the namespace's interval or timeout changes, the session replaces its
- * registration with a copy that has the values of the last acknowledged heartbeat.
+ * The gateway's response to a registration. If the namespace's heartbeat interval or node timeout changes later, the
+ * session replaces its registration with a copy that has the new values.
  *
  * @param incarnation the nonzero 64-bit number that identifies the session
  * @param bootstrap whether this node must bootstrap (create) the cluster. If false, the node must join the cluster

@@ -41,8 +41,9 @@ public interface SessionListener {
 
     /**
      * Called once when this machine loses the IP address that the node advertises. The address is checked before each
-     * heartbeat, also during an outage. Host names and addresses that the machine has never had are not reported. The
-     * node keeps advertising the address until the application calls {@link NodeSession#update}.
+     * heartbeat, also during an outage. The method is not called if the node advertises a host name, or an address that
+     * the machine has never had, such as that of a NAT router. The node keeps advertising the address until the
+     * application calls {@link NodeSession#update}.
      */
     default void addressLost(String host) {}
 

@@ -34,7 +34,10 @@ public final class ClusterMembership {
     private final Duration timeout;
     private @Nullable DiscoverySession session;
 
-    /** A node that has joined may still run its cluster, so it never requests another epoch (B4). */
+    /**
+     * Whether the node has ever joined. If so, it may still be running that cluster, so it never requests a new epoch
+     * (B4).
+     */
     private boolean hasJoined;
 
     /** Null unless the node began to join under {@code when-empty}. */
@@ -105,7 +108,10 @@ public final class ClusterMembership {
         }
     }
 
-    /** Registers without the ready step. A node that has passed that step returns as a member of its epoch (B7). */
+    /**
+     * Registers without the ready step. If the node went through that step in an earlier join, it registers as a member
+     * of the epoch that it joined then (B7).
+     */
     private DiscoverySession register(
             ClientContext context, NodeDescription description, SessionListener listener, Duration limit) {
         Optional.ofNullable(readyStep).ifPresent(LegacyJoin::close);
@@ -125,7 +131,10 @@ public final class ClusterMembership {
         return registered;
     }
 
-    /** The listed peers may themselves be waiting, so only a leader shows that the cluster is running. */
+    /**
+     * Warns if the node has no grant and finds no active leader, because it may then wait forever. Listed peers do not
+     * show that the cluster is running, since they may be waiting too.
+     */
     private void explainMissingGrant(Registration registration) {
         if (!registration.bootstrap()
                 && registration.leader().map(Node::status).orElse(NodeStatus.FAILED) != NodeStatus.ACTIVE) {

@@ -33,8 +33,8 @@ import java.util.OptionalLong;
  *
  * <p>The bootstrap node confirms its grant as soon as it has registered (B3), so that a pause cannot lead to a second
  * cluster. Under the bootstrap policy {@code once}, only a reset allows another cluster. Under {@code when-empty}, a
- * node with a new {@link ClusterMembership} starts the next one when the previous members are gone (B4), and sees only
- * the nodes of its own cluster. New code should use {@link GatewayClient#join}.
+ * node with a new {@link ClusterMembership} starts the next cluster when the previous members are gone (B4). Such a
+ * node sees only the nodes of its own cluster. New code should use {@link GatewayClient#join}.
  *
  * <p>All methods are thread-safe. Methods that call the gateway block, and throw the same exceptions as the methods of
  * {@link GatewayClient}.

@@ -36,7 +36,11 @@ public final class Waiter {
         return wakeUps;
     }
 
-    /** @param missing completes the sentence "The node is waiting for" */
+    /**
+     * Waits until {@code result} returns a value, and evaluates it again after each {@link #wakeUp}.
+     *
+     * @param missing describes what the caller waits for, as the end of the sentence "The node is waiting for"
+     */
     public <T> T await(Duration timeout, Supplier<Optional<T>> result, Supplier<String> missing)
             throws InterruptedException, TimeoutException {
         long start = System.nanoTime();

@@ -142,7 +142,10 @@ public final class ChannelPool implements AutoCloseable {
         return channelTo(preferredTarget());
     }
 
-    /** Stays at the preferred address if it is still listed, because a newly listed gateway may not be running yet. */
+    /**
+     * Adopts the gateway addresses that a renewal has announced. The client stays at its current address if that is
+     * still listed, because a newly listed gateway may not be running yet.
+     */
     private void follow(List<Target> announced) {
         if (announced.isEmpty() || announced.equals(targets)) {
             return;
@@ -233,14 +236,20 @@ public final class ChannelPool implements AutoCloseable {
         }
     }
 
-    /** Expects slow handshakes if a working gateway has become unavailable, because all of its nodes fail over. */
+    /**
+     * Records that a gateway has become unavailable. If it worked before, all of its nodes now fail over at once, so
+     * the client allows more time for its next TLS handshake.
+     */
     void recordUnavailable(ServerChannel server) {
         if (server.hasResponded() && targets.size() > 1) {
             handshakeTimeout.recordRefusal();
         }
     }
 
-    /** Saves the other gateways the handshakes of this client, now that the preferred gateway has responded. */
+    /**
+     * After a failover, stops the pending connections to other gateways once the preferred one has responded. Those
+     * gateways would otherwise spend time on handshakes that the client no longer needs.
+     */
     void stopConnectingToOthers(ServerChannel server) {
         List<ServerChannel> all;
         synchronized (this) {
@@ -254,9 +263,9 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Moves all watches to a channel that has just served a call, if it is the preferred one. A watch has no deadline,
-     * so it relies on the heartbeats and calls beside it to detect a frozen gateway. The other channels stay open,
-     * because returning to a gateway that was only slow must not cost a handshake.
+     * Moves all watches to {@code server}, which has just served a call, if it is the preferred channel. A watch has no
+     * deadline and cannot detect a frozen gateway itself, so it follows the client's heartbeats and calls. The other
+     * channels stay open, so that the client can return to a gateway that was only slow without a new handshake.
      */
     void moveWatchesTo(ServerChannel server) {
         List<ServerChannel> all;

@@ -69,7 +69,10 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
                 .findFirst();
     }
 
-    /** Returns whether a server accepted the TCP connection, which then ended without an error that names a cause. */
+    /**
+     * Returns whether the server accepted the TCP connection, but the connection then closed or timed out without a TLS
+     * error.
+     */
     static boolean isUnanswered(Status status) {
         return causes(status.getCause()).stream()
                 .noneMatch(cause -> cause instanceof ConnectException
@@ -124,9 +127,10 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
     }
 
     /**
-     * An alert during the handshake is not authenticated. Under TLS 1.3, the gateway refuses a certificate only after
-     * the client has completed its handshake (RFC 8446 §2). The JDK's TLS reports both cases with the same exception,
-     * so its alerts prove nothing.
+     * Returns whether the failure is a {@code certificate_revoked} alert that certainly came from the gateway. Anyone
+     * could forge an alert during the handshake, so only a later one counts. Under TLS 1.3, the gateway's refusal does
+     * come later, after the client has completed its handshake (RFC 8446 §2). The JDK's own TLS throws the same
+     * exception in both cases, so only the alerts that BoringSSL reports can prove a revocation.
      */
     public static boolean provesRevocation(Throwable failure) {
         return causes(failure).stream()

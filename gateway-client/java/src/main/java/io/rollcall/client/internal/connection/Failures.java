@@ -101,7 +101,7 @@ public final class Failures {
      * delay is chosen, and then a timeout, because a write that timed out may have been applied.
      */
     private static GatewayException preferredForRetry(GatewayException first, GatewayException second) {
-        if (first.hasReason(REVOKED) || second.hasReason(REVOKED)) { // It applies to the unreachable gateways too.
+        if (first.hasReason(REVOKED) || second.hasReason(REVOKED)) { // A revocation holds at every gateway.
             return first.hasReason(REVOKED) ? first : second;
         }
         if (first.isTransient() != second.isTransient()) {

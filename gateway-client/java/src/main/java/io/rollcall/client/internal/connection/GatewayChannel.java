@@ -24,7 +24,10 @@ public final class GatewayChannel extends Channel {
         this.context = context;
     }
 
-    /** Lets the command line and the legacy classes, which hold only a client, use more than its public API. */
+    /**
+     * Returns the context behind {@code GatewayClient.channel()}. The command line and the legacy classes hold only a
+     * client, and reach its internals in this way.
+     */
     public static ClientContext contextOf(Channel clientChannel) {
         return ((GatewayChannel) clientChannel).context;
     }

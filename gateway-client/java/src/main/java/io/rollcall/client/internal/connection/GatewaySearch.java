@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a client from a gateway with stale state to a gateway with fresher state (R2). A search reads the leader from
- * each candidate address on a new connection, and the client keeps its own connection unless a candidate is fresher. A
- * health check would not do, because a gateway that has lost etcd serves reads but fails its health check.
+ * Moves a client from a gateway with stale state to a gateway with fresher state (R2). A search calls {@code GetLeader}
+ * at each other address, on a new connection, and the client moves only if one of the replies is fresher. The search
+ * does not use the health check, because a gateway that has lost etcd serves reads but fails its health check.
  *
  * <p>While the state stays stale, the interval between searches doubles from about 1 s to about 30 s, so that an outage
  * of etcd causes little additional load. Thread-safe: mutable state is guarded by {@code this}.

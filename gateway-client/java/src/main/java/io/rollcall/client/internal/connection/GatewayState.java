@@ -12,8 +12,8 @@ import java.time.Duration;
  */
 public record GatewayState(Revision revision, Duration age) {
     /**
-     * Gateways that lose etcd together report slightly different ages. Such a difference must not attract all clients
-     * to one gateway.
+     * At the same revision, a gateway counts as fresher only if its state is younger by this much. Gateways that lose
+     * etcd together report slightly different ages, which must not attract all clients to one of them.
      */
     private static final Duration MIN_AGE_DIFFERENCE = Duration.ofSeconds(5);
 
@@ -36,8 +36,9 @@ public record GatewayState(Revision revision, Duration age) {
     }
 
     /**
-     * Returns whether a client should leave {@code stale} for this state. The revision takes precedence, because a
-     * gateway that has only just lost etcd reports no age yet.
+     * Returns whether this state is fresher, so that a client should leave the gateway with {@code stale}. The
+     * revisions are compared before the ages, because a gateway that has only just lost etcd still reports an age of
+     * zero.
      */
     boolean isFresherThan(GatewayState stale) {
         if (!revision.registryId().equals(stale.revision.registryId())) {

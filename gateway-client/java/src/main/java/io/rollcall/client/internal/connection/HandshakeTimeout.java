@@ -6,17 +6,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how long a client waits for a gateway that has accepted a connection but does not respond. Reconnecting adds
- * work to an overloaded gateway, but it is the only way to leave a frozen gateway behind a load balancer.
+ * Decides how long a client waits for a gateway that has accepted a connection but does not respond. If the gateway is
+ * overloaded, reconnecting only adds to its work. If it is frozen behind a load balancer, however, reconnecting is the
+ * only way to reach another one.
  *
- * <p>After a refused connection, a gateway is restarting or gone, so all of its nodes connect at once. The client then
- * waits for one to two minutes. Otherwise, the wait grows with the duration of the outage. Thread-safe.
+ * <p>The wait normally grows with the duration of the outage. A refused connection shows that a gateway is restarting
+ * or gone, so that all of its nodes will connect at once. After that, the client waits one to two minutes right away.
+ * Thread-safe.
  */
 public final class HandshakeTimeout {
     /** Netty's default. */
     static final Duration MIN = Duration.ofSeconds(10);
 
-    /** Each client has its own maximum between this time and twice as much, so that a fleet does not retry together. */
+    /**
+     * Each client picks its longest wait at random, between this time and twice this time, so that nodes do not all
+     * retry together.
+     */
     static final Duration LOWEST_MAX = Duration.ofMinutes(1);
 
     private final LongSupplier nanoClock;

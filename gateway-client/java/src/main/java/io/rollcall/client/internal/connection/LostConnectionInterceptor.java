@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  * Without this interceptor, grpc-netty 1.83 reports UNKNOWN ("channel closed") if the connection breaks while a request
  * is being written.
  *
- * <p>An overloaded gateway closes a new connection that has waited too long. That is reported as DEADLINE_EXCEEDED, so that
- * the client backs off, and does not conclude that the gateway is gone.
+ * <p>An overloaded gateway closes a new connection whose handshake has waited too long. This interceptor reports that
+ * as DEADLINE_EXCEEDED instead, so that the client backs off, and does not conclude that the gateway is gone.
  *
  * @param hasWaited whether the call began on a new connection, and that connection is now several seconds old
  * @param onUnavailable runs when a call fails with UNAVAILABLE and no trailers, before the caller is notified
@@ -43,8 +43,8 @@ record LostConnectionInterceptor(BooleanSupplier hasWaited, Consumer<Status> onU
             @Override
             public void onClose(Status status, Metadata trailers) {
                 Status reported = corrected(status);
-                // Trailers show that the connection works. The channel's state does not, because a
-                // first call can complete before that state changes to READY.
+                // An UNAVAILABLE with trailers came from the gateway, so the connection works. The channel's state is
+                // no reliable test, because a first call can complete before the state is READY.
                 if (reported.getCode() == Status.Code.UNAVAILABLE
                         && trailers.keys().isEmpty()) {
                     onUnavailable.accept(reported);

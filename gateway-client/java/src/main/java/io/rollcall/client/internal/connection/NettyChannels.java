@@ -23,16 +23,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds gRPC channels whose TLS handshakes may take longer than Netty's 10 s. grpc-netty 1.83 has no setting for that.
- * It accepts a factory for the sockets, but only together with event loops that the caller owns. All channels share
- * these loops, whose daemon threads end shortly after the last channel has terminated. Thread-safe.
+ * This class therefore supplies its own sockets, which gRPC accepts only together with the caller's own event loops.
+ * All channels share these loops, whose daemon threads end shortly after the last channel has terminated. Thread-safe.
  */
 public final class NettyChannels {
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /** Follows Netty if that is relocated. */
+    /** Netty's package name, taken from a class so that it stays correct if Netty is relocated in a shaded jar. */
     private static final String PACKAGE = Channel.class.getPackageName();
 
-    /** gRPC sets epoll's socket options whenever an application has that optional library. */
+    /**
+     * Whether Netty's optional epoll library is available. If it is, gRPC sets epoll's socket options, so the sockets
+     * must use epoll too.
+     */
     private static final boolean HAS_EPOLL = hasEpoll();
 
     private static final ChannelFactory<Channel> SOCKETS = new ReflectiveChannelFactory<>(
@@ -86,7 +89,10 @@ public final class NettyChannels {
         }
     }
 
-    /** gRPC adds the TLS handler later. That handler reads its timeout just after it has written the ClientHello. */
+    /**
+     * Creates a socket that changes the timeout of the TLS handler, which gRPC adds only later. The change happens
+     * while the handler writes the ClientHello, because the handler reads its timeout just after that.
+     */
     private static Channel newSocket(Duration handshakeTimeout) {
         Channel socket = SOCKETS.newChannel();
         socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {

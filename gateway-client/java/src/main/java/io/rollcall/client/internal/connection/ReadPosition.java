@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * The highest revision that a client has seen in any reply. The client sends this position with each read, so that its
  * reads never go back in time (R1). Thread-safe.
  *
- * <p>A different branch does not reset the position, because every takeover starts a new branch, and a lagging gateway
- * still replies from the previous one. Only a gateway can determine that a branch was lost in a restore.
+ * <p>A reply with a lower revision does not reset the position, even if it is from another branch. That need not mean a
+ * restored backup: every change of the namespace's owner starts a new branch, and a lagging gateway still replies from
+ * the previous one. Only a gateway can distinguish the two cases.
  */
 public final class ReadPosition {
     private final AtomicReference<Position> highest = new AtomicReference<>(Position.getDefaultInstance());
@@ -25,7 +26,10 @@ public final class ReadPosition {
         return highest.getAndUpdate(position -> isBefore(revision, position) ? position : positionOf(revision));
     }
 
-    /** Moves back to a revision of a restored registry, unless the position has changed since it was {@code lost}. */
+    /**
+     * Moves the position back to {@code revision} after the registry was restored. Does nothing if another reply has
+     * already moved the position away from {@code lost}.
+     */
     void rewind(Position lost, Revision revision) {
         highest.updateAndGet(position -> position.equals(lost) ? positionOf(revision) : position);
     }

@@ -34,7 +34,10 @@ public final class Replies {
     private static final Duration DEFAULT_HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
     private static final Duration DEFAULT_NODE_TIMEOUT = Duration.ofMinutes(5);
 
-    /** Most nodes of a cluster run the same version, so their entries share this value. */
+    /**
+     * This client's version. Most nodes of a cluster run the same one, so their entries share this object to save
+     * memory.
+     */
     private static final Optional<String> OWN_VERSION = Optional.of(Version.current());
 
     private Replies() {}

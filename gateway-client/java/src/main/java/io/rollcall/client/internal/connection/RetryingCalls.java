@@ -39,7 +39,9 @@ public final class RetryingCalls {
 
     private static final Logger log = LoggerFactory.getLogger(RetryingCalls.class);
 
-    /** An address's share is at least a third of the remaining time, however many addresses there are. */
+    /**
+     * A call divides its remaining time among the addresses that it has not tried, but into at most this many shares.
+     */
     private static final int MAX_SHARES = 3;
 
     private final ChannelPool pool;
@@ -200,7 +202,8 @@ public final class RetryingCalls {
 
     /** Returns whether any gateway address accepts a TCP connection. Blocks for up to the connect timeout of each. */
     public boolean isAnyPortOpen() {
-        // The probes of a whole fleet would add to an overloaded gateway's backlog.
+        // A pending TLS handshake already shows that a port is open, so do not probe then. The gateway is probably
+        // overloaded, and probes from all of its nodes would add to its backlog.
         return pool.preferred().isAwaitingHandshake()
                 || pool.targets().stream()
                         .flatMap(target -> Stream.concat(

@@ -26,7 +26,10 @@ public final class ServerChannel {
      */
     private static final int MAX_MISSED_DEADLINES = 2;
 
-    /** A new connection that fails after this time has waited at the gateway. The TCP connect timeout is shorter. */
+    /**
+     * If a new connection fails after this time, its handshake was waiting at the gateway, because a failure to connect
+     * over TCP would have come sooner.
+     */
     private static final Duration SLOW_HANDSHAKE = Duration.ofSeconds(6);
 
     private final HandshakeTimeout timeouts;
@@ -34,7 +37,7 @@ public final class ServerChannel {
     private final Dialer dialer;
     private final AtomicInteger missedDeadlines = new AtomicInteger();
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
-    /** The streams that follow the client's calls, each with the gRPC channel on which it runs. */
+    /** The watches that {@link #moveWatchesTo} may cancel, each with the gRPC channel on which it runs. */
     private final Map<Runnable, ManagedChannel> watches = new ConcurrentHashMap<>();
     /** The gRPC channels that were replaced by {@link #reconnect} and may still have calls in flight. */
     private final Set<ManagedChannel> replaced = ConcurrentHashMap.newKeySet();
@@ -74,7 +77,10 @@ public final class ServerChannel {
         }));
     }
 
-    /** An idle channel opens a connection when it is next used. */
+    /**
+     * Records the start of a connection attempt if the channel is idle, because an idle channel connects when it is
+     * used.
+     */
     private void recordIfIdle(ManagedChannel used) {
         if (used.getState(false) == ConnectivityState.IDLE) {
             attempt = timeouts.beginAttempt();
@@ -180,7 +186,7 @@ public final class ServerChannel {
         } else if (current.getState(false) == ConnectivityState.CONNECTING) {
             current.notifyWhenStateChanged(ConnectivityState.CONNECTING, () -> {
                 if (current == channel) {
-                    missedDeadlines.set(0); // They say nothing about a connection that has just become ready.
+                    missedDeadlines.set(0); // Timeouts during the handshake do not count against the connection.
                 }
                 reconnectIfFailed(current); // Otherwise gRPC would keep connecting, even after a failover.
             });
@@ -209,7 +215,9 @@ public final class ServerChannel {
         }
     }
 
-    /** Like {@link #registerStream}, but {@link #moveWatchesTo} also cancels the stream. Follows {@link #channel}. */
+    /**
+     * Like {@link #registerStream}, but {@link #moveWatchesTo} also cancels the stream. Call it after {@link #channel}.
+     */
     void registerWatch(Runnable canceler) {
         watches.put(canceler, channel);
         registerStream(canceler);

@@ -46,7 +46,10 @@ public record Target(HostPort address, HostPort endpoint) {
         return !endpoint.equals(address);
     }
 
-    /** The proxy is selected for the configured address, and only a target without a proxy is ever resolved. */
+    /**
+     * Returns the route to this target. One IP address of a host name is always reached directly, because the client
+     * resolves only names that need no proxy.
+     */
     public Route route() {
         return isResolved() ? new Route(endpoint, Optional.empty()) : Route.to(address);
     }

@@ -149,7 +149,7 @@ public final class TlsDialer implements Dialer {
 
     @Override
     public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
-        // This machine's clock may be wrong, so it only explains a refusal by the gateway.
+        // Blame an expired or future credential only if the gateway has refused it. This machine's clock may be wrong.
         return invalidity()
                 .or(() -> token.validity().flatMap(TlsDialer::expiry))
                 .filter(fault -> ConnectionFault.refusesCredentials(failure))

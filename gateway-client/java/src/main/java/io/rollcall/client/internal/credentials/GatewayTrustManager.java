@@ -73,7 +73,8 @@ public final class GatewayTrustManager extends X509ExtendedTrustManager {
         try {
             String host = engine.getPeerHost();
             if (host != null && host.contains("_")) {
-                // The JDK refuses every certificate for such a name. Without the engine, it validates only the chain.
+                // The JDK refuses every certificate for a host name with an underscore. Without the engine, it
+                // validates only the chain, so the name can be checked separately.
                 delegate.checkServerTrusted(chain, authType);
                 HostNames.verify(host, chain[0]);
             } else {

@@ -32,7 +32,10 @@ public final class PeerKeyManager extends X509ExtendedKeyManager {
         this.latest = latest;
     }
 
-    /** An external CA may issue certificates that the gateway accepts, but with which no peer could reach this node. */
+    /**
+     * Throws unless the certificate may be used by a TLS server. An external CA may issue client-only certificates,
+     * which the gateway accepts, but with which no peer could connect to this node.
+     */
     public static void requireServerPurpose(X509Certificate certificate, Path file) {
         try {
             List<String> purposes = certificate.getExtendedKeyUsage();
@@ -64,11 +67,15 @@ public final class PeerKeyManager extends X509ExtendedKeyManager {
         return serverAlias(engine != null && !engine.getNeedClientAuth());
     }
 
-    /** A trust manager cannot refuse a client without a certificate, because it is never called for one. */
+    /**
+     * Returns the alias of the server's key, or throws if the server admits clients without a certificate. The check is
+     * here because a trust manager is never called for such a client, and so cannot refuse it.
+     */
     private String serverAlias(boolean admitsAnonymousClients) {
         if (admitsAnonymousClients) {
             String problem = "a server with peer TLS must require client certificates; call setNeedClientAuth(true)";
-            // Most servers discard a handshake's exception. Anyone can start a handshake, so it is logged only once.
+            // Log the problem too, because most servers discard a handshake's exception. Log it only once, because
+            // anyone can start a handshake and so could fill the log.
             if (!hasLogged.getAndSet(true)) {
                 log.error("Refusing all TLS handshakes: {}", problem);
             }

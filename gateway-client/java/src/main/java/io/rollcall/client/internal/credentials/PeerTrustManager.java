@@ -90,7 +90,10 @@ public final class PeerTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    /** Every peer must present a certificate, and a resumed session presents none (RFC 8446 §2.2). */
+    /**
+     * Requires TLS 1.3, and keeps the session from being resumed. A peer presents no certificate in a resumed session
+     * (RFC 8446 §2.2), so it would skip this trust manager.
+     */
     private static void preventResumption(SSLSession session) throws CertificateException {
         if (!session.getProtocol().equals(PROTOCOL)) {
             throw new CertificateException("the peer uses " + session.getProtocol() + " (expected: " + PROTOCOL + ")");
@@ -99,8 +102,9 @@ public final class PeerTrustManager extends X509ExtendedTrustManager {
     }
 
     /**
-     * Netty's native engine also issues and stores tickets for an invalidated session. This method uses reflection,
-     * because Ratis and gRPC each have a copy of Netty in another package.
+     * Also turns off session tickets in Netty's native engine, which issues and stores them even for an invalidated
+     * session. This method uses reflection, because Ratis and gRPC each have their own copy of Netty in a different
+     * package.
      */
     private static void preventResumption(SSLEngine engine) throws CertificateException {
         SSLSession session = engine.getHandshakeSession();

@@ -41,19 +41,25 @@ public final class Enrollment {
     private static final Logger log = LoggerFactory.getLogger(Enrollment.class);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
-    /** The time that remains for the last retry, so that a timeout does not hide the cause of the earlier failures. */
+    /**
+     * A retry starts only if at least this much time is left. A shorter attempt would time out, and that error would
+     * hide the cause of the earlier failures.
+     */
     private static final Duration MIN_RETRY_TIME = Duration.ofSeconds(1);
 
     /**
-     * The attempts to verify an enrolled directory. Behind a load balancer, a retry can reach another gateway. More
-     * attempts would delay a node's start while all gateways are down.
+     * How often to try to verify an enrolled directory. A retry helps because a load balancer may send it to another
+     * gateway, but each one delays the node's start while all gateways are down.
      */
     private static final int MAX_VERIFY_ATTEMPTS = 3;
 
-    /** The failures which show that the token's gateway is not at an address. */
+    /** The failures which show that an address does not lead to the gateway that issued the join token. */
     private static final Set<String> NO_GATEWAY =
             Set.of(EnrollmentFailures.UNREACHABLE, EnrollmentFailures.WRONG_PORT, EnrollmentFailures.UNTRUSTED_SERVER);
-    /** The refusals after which the join token is tried. {@link EnrollmentPort} accepts them only from a verified gateway. */
+    /**
+     * If a renewal is refused with one of these reasons, the directory enrolls again with the join token. An impostor
+     * cannot cause that, because {@link EnrollmentPort} accepts a reason only from a verified gateway.
+     */
     private static final Set<String> NEEDS_TOKEN = Set.of("not_enrolled", "key_expired");
 
     private final EnrollmentDirectory directory;
@@ -97,10 +103,11 @@ public final class Enrollment {
     }
 
     /**
-     * Makes sure that the directory is enrolled in the token's namespace. An enrolled directory is first {@linkplain
-     * #verify verified}, and uses the token only if a gateway responds that its key is unknown or has expired. It then
-     * keeps its key and its identity. The gateway refuses that if either was revoked, or the key was replaced. If
-     * another key has the identity, the token must be for that identity alone.
+     * Makes sure that the directory is enrolled in the token's namespace. An enrolled directory is first
+     * {@linkplain #verify verified}, and uses the token only if a gateway responds that its key is unknown or has
+     * expired. The directory keeps its key and its identity in that case. The gateway refuses this new enrollment if
+     * the key or the identity was revoked, or if the key was replaced. If another key holds the identity by now, the
+     * token must have been created for exactly that identity.
      *
      * <p>A request with the token is retried until the timeout if it fails transiently. A failure changes no existing
      * file, and the call can be repeated.
@@ -132,7 +139,8 @@ public final class Enrollment {
                     : useToken(token, options, Optional.empty());
         }
         String enrolled = "is enrolled as " + state.identity() + " of namespace " + state.namespace();
-        // A directory keeps its key, and another namespace would not know that the key was revoked.
+        // A directory keeps its key, so it must not move to another namespace. That namespace would accept the key even
+        // if this one has revoked it.
         if (!state.namespace().equals(token.namespace())) {
             throw inUse(enrolled + ", but the join token is for " + token.namespace() + "; choose an empty directory");
         }
@@ -170,7 +178,11 @@ public final class Enrollment {
         }
     }
 
-    /** An unknown pin is not enough, because an old token that pins a retired CA must not prevent a restart. */
+    /**
+     * Returns whether the token is for another gateway than the directory, as after a reinstallation. It is not enough
+     * that the token pins an unknown CA, because an old token may pin a CA that has since been retired, and must not
+     * prevent a restart. The token's addresses must also lead to a gateway that has the pinned CA.
+     */
     private boolean isForAnotherGateway(JoinToken token, EnrollmentState state, EnrollmentOptions options) {
         boolean isOwnToken = token.secret().isPresent() && state.joinTokenId().equals(tokenId(token));
         if (isOwnToken
@@ -202,7 +214,7 @@ public final class Enrollment {
 
     private EnrollmentResult verify(
             EnrollmentState state, EnrollmentOptions options, List<HostPort> addresses, List<HostPort> fallbacks) {
-        // A pod may now mount its token elsewhere.
+        // Prefer the token file in the options to the stored path, because a pod may now mount its token elsewhere.
         Optional<Path> podToken = state.kubernetesToken().map(options.kubernetesToken()::orElse);
         try {
             EnrollmentReply reply = withRetries(
@@ -222,7 +234,10 @@ public final class Enrollment {
         }
     }
 
-    /** The key never changes, so one rename replaces the old credentials, and a request can be repeated after a crash. */
+    /**
+     * Enrolls with the join token. An existing key is kept, so a single rename replaces the old credentials, and the
+     * same request can be repeated after a crash.
+     */
     private EnrollmentResult useToken(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         directory.foreignFile().ifPresent(file -> {
             throw inUse("contains " + file.getFileName() + " from other credentials; choose an empty directory"
@@ -240,9 +255,11 @@ public final class Enrollment {
     }
 
     /**
-     * Downloads the CA only once from each address, so that a retry opens one connection. With two connections per
-     * attempt, a round-robin load balancer would send every request to the same one of two gateways. The addresses do
-     * not share a download, because the pin covers only the key, and a server could alter the rest of the certificate.
+     * Sends the enrollment request, and retries it until the timeout.
+     *
+     * <p>The gateway's CA is downloaded only once from each address. If every attempt opened two connections, a
+     * round-robin load balancer with two gateways would send every request to the same gateway. Each address gets its
+     * own download, because the token pins only the CA's key, and a server could alter the rest of the certificate.
      */
     private EnrollmentReply requestUntilTimeout(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         Map<HostPort, X509Certificate> cas = new HashMap<>();
@@ -290,7 +307,10 @@ public final class Enrollment {
         }
     }
 
-    /** A token pins the CA that the gateway had when it was created. The token for pods is kept for years. */
+    /**
+     * Adds advice if the token cannot verify the gateway. A token pins the CA that the gateway had when the token was
+     * created, so it stops working after a rotation. That mainly affects the token for pods, which is kept for years.
+     */
     private static EnrollmentException explainRotation(JoinToken token, EnrollmentException failure) {
         if (!failure.reason().equals(EnrollmentFailures.UNTRUSTED_SERVER)) {
             return failure;
@@ -304,7 +324,10 @@ public final class Enrollment {
                 failure);
     }
 
-    /** A transient failure stays transient, because a gateway on this machine may still be starting. */
+    /**
+     * Adds advice if the token has only loopback addresses, and no gateway was found there. A transient failure stays
+     * transient, because a gateway on this machine may still be starting.
+     */
     private static EnrollmentException explainLoopback(JoinToken token, EnrollmentException failure) {
         if (!NO_GATEWAY.contains(failure.reason())
                 || !token.addresses().stream().map(HostPort::host).allMatch(Host::isLoopback)) {
@@ -350,7 +373,10 @@ public final class Enrollment {
                 state, state.kubernetesToken(), addresses(state, List.of(), List.of()), List.of(), true, timeout);
     }
 
-    /** Adds the hosts of a client's explicit targets, because the stored addresses may no longer exist. */
+    /**
+     * Returns the enrollment ports to try: the given or else the stored addresses, and the hosts of a client's explicit
+     * targets. The latter help if the stored addresses no longer exist.
+     */
     private static List<HostPort> addresses(EnrollmentState state, List<String> given, List<Target> targets) {
         int port = HostPort.parse(state.enrollAddresses().get(0), JoinToken.DEFAULT_PORT)
                 .port();
@@ -362,7 +388,12 @@ public final class Enrollment {
                 .toList();
     }
 
-    /** @param isProvisional whether the reply counts as installed only once an {@link UpdateCheck} has reported it */
+    /**
+     * Requests new credentials, without installing them.
+     *
+     * @param isProvisional true if the gateway must not assume that the node uses the new credentials until an
+     *     {@link UpdateCheck} reports their version
+     */
     private EnrollmentReply requestRenewal(
             EnrollmentState state,
             Optional<Path> podToken,
@@ -398,7 +429,10 @@ public final class Enrollment {
         };
     }
 
-    /** Returns the renewer for a client, which cannot follow its directory to another identity. */
+    /**
+     * Returns the renewer for a client. It fails if the directory is enrolled again as another identity, because a
+     * running client cannot change its identity.
+     */
     public Renewer clientRenewer(List<Target> explicit) {
         EnrollmentState first = requireState();
         return renewer(

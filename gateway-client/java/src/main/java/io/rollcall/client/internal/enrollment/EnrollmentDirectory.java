@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
  *   cert.pem → current/cert.pem      likewise token.jwt, ca.pem, bundle.pem and enrollment.json
  * </pre>
  *
- * <p>A copy or a crash can leave any part of this layout. A renewal restores the rest, and needs only the key, the
- * gateway's CA and the state. The last two are therefore read from wherever they have survived.
+ * <p>After a crash or an incomplete copy, any part of this layout can be missing. A renewal restores it, and needs only
+ * the key, the gateway's CA ({@code ca.pem}) and the state ({@code enrollment.json}). This class therefore looks for
+ * those two files in every place where they may have survived.
  */
 public record EnrollmentDirectory(Path path) {
     static final String KEY = "key.pem";
@@ -76,8 +77,9 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Checks the directory and each file that controls a renewal. The directory's owner is not enough, because a volume
-     * that a pod's containers share belongs to root, while its files belong to the sidecar's user.
+     * Keeps root from using a directory that another user controls. This method checks each file that affects a
+     * renewal, and not just the directory. A volume that a pod's containers share belongs to root, for example, while
+     * its files belong to the sidecar's user.
      *
      * @throws OtherUserException if this process runs as root, and one of them is another user's
      */
@@ -89,7 +91,10 @@ public record EnrollmentDirectory(Path path) {
         });
     }
 
-    /** Is also true if the state is damaged or only its link remains, so that the node is not taken for a new one. */
+    /**
+     * Returns whether the directory has been enrolled. That includes one whose {@code enrollment.json} is damaged or a
+     * dangling link, so that its node is not mistaken for a new one.
+     */
     boolean isEnrolled() {
         return Files.exists(path.resolve(STATE), NOFOLLOW_LINKS) || findState().isPresent();
     }
@@ -144,7 +149,10 @@ public record EnrollmentDirectory(Path path) {
                 + " enroll an empty directory with a token from 'rollcall join-token create --node-id'");
     }
 
-    /** Prefers the file that connections use, which an operator may have replaced. */
+    /**
+     * Returns the gateway's CAs. It prefers the top-level {@code ca.pem}, which connections use and an operator may
+     * have replaced.
+     */
     List<X509Certificate> gatewayCas() {
         return sources(path, target(CURRENT))
                 .flatMap(source -> tryRead(source.resolve(GATEWAY_CA), CredentialFile::certificates))
@@ -153,8 +161,9 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Returns the key for a request. The directory determines where a request goes, and which file it includes as a
-     * pod's token, so root never sends one for another user's directory.
+     * Returns the key that signs a request. The directory's files determine where the request goes, and which file is
+     * sent as a pod's token. Their owner could therefore make root send any file anywhere, so root is refused another
+     * user's directory.
      *
      * @throws CredentialsException if the key cannot be read, or must not be used
      */
@@ -189,7 +198,10 @@ public record EnrollmentDirectory(Path path) {
         return findState().orElseThrow(this::explainUnreadableState);
     }
 
-    /** The state may be intact behind a link that root does not follow, and must then not be reported as lost. */
+    /**
+     * Returns the error for a state that cannot be read. If the cause is a link that root refuses to follow, the state
+     * may be intact, so the error reports the link instead of a loss.
+     */
     private CredentialsException explainUnreadableState() {
         try {
             CredentialFile.read(path.resolve(STATE));
@@ -209,7 +221,10 @@ public record EnrollmentDirectory(Path path) {
                 .findFirst();
     }
 
-    /** An unknown field is not repaired like other damage, because the renewal would drop that field. */
+    /**
+     * Reads the state, or returns an empty stream if it is damaged. An unknown field causes an exception instead,
+     * because another release may have written it, and a repair would drop it.
+     */
     private Stream<EnrollmentState> tryReadState(Path issued, boolean isLinked) {
         Stream<JsonFields> parsed = tryRead(issued.resolve(STATE), file -> JsonFields.parse(CredentialFile.read(file)));
         return parsed.flatMap(json -> {

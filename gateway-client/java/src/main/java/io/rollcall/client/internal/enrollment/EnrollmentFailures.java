@@ -26,7 +26,10 @@ public final class EnrollmentFailures {
         return new EnrollmentException(reason, false, message, null);
     }
 
-    /** Creates a transient exception, because many machines set their clock only after they have booted. */
+    /**
+     * Creates the exception for a wrong clock. It is transient, because many machines set their clock only after
+     * booting.
+     */
     static EnrollmentException clockSkew(String message) {
         return new EnrollmentException(CLOCK_SKEW, true, message, null);
     }

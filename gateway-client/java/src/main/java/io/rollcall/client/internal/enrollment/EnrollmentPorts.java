@@ -17,7 +17,10 @@ import java.util.random.RandomGenerator;
 
 /** Sends a request to one gateway's enrollment port after another, until a gateway accepts or refuses it. */
 record EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator random) {
-    /** An address's share is at least a third of the remaining time, however many addresses there are. */
+    /**
+     * A request divides its remaining time among the addresses that it has not tried, but into at most this many
+     * shares.
+     */
     private static final int MAX_SHARES = 3;
 
     /** The permanent failures that concern only one address. */
@@ -56,7 +59,8 @@ record EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator rando
                         || (!e.isTransient() && !ADDRESS_FAULTS.contains(e.reason()))) {
                     throw e;
                 }
-                // The first of equal failures is reported, and a loopback address fails on most machines.
+                // Put the failure of a loopback address last. Among equally useful failures, the first is reported, and
+                // a loopback address is expected to fail on every machine but the gateway's.
                 failures.add(Host.isLoopback(address.host()) ? failures.size() : 0, e);
             }
         }

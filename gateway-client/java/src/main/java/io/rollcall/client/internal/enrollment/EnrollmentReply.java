@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A successful reply to {@code POST /v1/enroll}. It is validated first, so that it cannot replace working files. */
+/**
+ * A successful reply to {@code POST /v1/enroll}. It is fully validated before anything is written, so that an invalid
+ * reply cannot replace working files.
+ */
 final class EnrollmentReply {
     private final Map<String, String> files = new LinkedHashMap<>();
     private final Map<String, Object> state = new LinkedHashMap<>();
@@ -42,12 +45,14 @@ final class EnrollmentReply {
         state.put("namespace", namespace);
         state.put("identity", identity);
         state.put("targets", reply.addresses("targets"));
-        // If the announced addresses are mistyped, only the address that has just worked leads to their correction.
+        // Also keep the address that has just worked. If an administrator has mistyped the announced addresses, the
+        // node could not otherwise fetch the corrected ones.
         Set<String> addresses = new LinkedHashSet<>(reply.addresses("enroll_addresses"));
         addresses.add(gateway.toString());
         state.put("enroll_addresses", addresses);
         state.put("version", reply.text("version"));
-        // If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
+        // If this machine's clock is ahead, the credentials seem to expire sooner than the gateway assumes. Renew after
+        // at most three quarters of the time that remains on this clock.
         long remaining = certificate.getNotAfter().toInstant().getEpochSecond() - now.getEpochSecond();
         long delay = Math.min(reply.seconds("renew_after"), remaining * 3 / 4);
         state.put("renew_at", now.getEpochSecond() + Math.max(1, delay));
@@ -92,7 +97,10 @@ final class EnrollmentReply {
         }
     }
 
-    /** The gateway accepts a skew of five minutes, which can exceed the certificate's lifetime or its backdating. */
+    /**
+     * Throws if the new certificate is not valid on this machine's clock. The gateway accepts requests from a clock
+     * that is five minutes off, which can be more than the certificate's lifetime or its backdating.
+     */
     private static void requireValidNow(X509Certificate certificate, HostPort gateway, Instant now) {
         Instant notBefore = certificate.getNotBefore().toInstant();
         Instant expiresAt = certificate.getNotAfter().toInstant();
@@ -114,8 +122,9 @@ final class EnrollmentReply {
     }
 
     /**
-     * Returns whether the installed credentials are damaged, due or outdated. If an enrollment's reply was lost, the
-     * version may be unchanged, although the namespace was recreated or the node has become ephemeral.
+     * Returns whether this reply should replace the installed credentials, because those are damaged, due for renewal
+     * or outdated. The subject and the CAs are compared as well as the version. If the reply to an enrollment was lost,
+     * the version can be unchanged although the namespace was recreated or the node has become ephemeral.
      */
     boolean supersedes(EnrollmentState installed, Instant now) {
         if (installed.damage().isPresent()) {

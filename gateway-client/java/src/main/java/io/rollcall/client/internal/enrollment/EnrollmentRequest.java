@@ -51,7 +51,10 @@ final class EnrollmentRequest {
         return request;
     }
 
-    /** Prefers Linux's file, because the JDK returns the host name only if it can resolve that name. */
+    /**
+     * Returns the machine's host name. It prefers Linux's file, because the JDK returns the name only if it can resolve
+     * it.
+     */
     private static Optional<String> hostName() {
         Path file = Path.of("/proc/sys/kernel/hostname");
         try {
@@ -72,7 +75,9 @@ final class EnrollmentRequest {
         return request;
     }
 
-    /** Keeps the gateway from assuming that its reply will be installed. */
+    /**
+     * Reports the version that the directory has now, so that the gateway does not assume that its reply is installed.
+     */
     void reportInstalled(String version) {
         claims.put("installed_version", version);
     }

@@ -47,7 +47,10 @@ import org.slf4j.LoggerFactory;
  */
 record EnrollmentWriter(Path path) {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentWriter.class);
-    /** A newer {@code issued-…} directory is not deleted, because another process may be about to publish it. */
+    /**
+     * An {@code issued-…} directory that is younger than this is not deleted, because another process may be about to
+     * publish it.
+     */
     private static final Duration MIN_AGE = Duration.ofMinutes(1);
     /** The setgid bit, and the group's permission to enter. Kubernetes sets both on a volume with an fsGroup. */
     private static final int SHARED_WITH_GROUP = 02010;
@@ -71,7 +74,7 @@ record EnrollmentWriter(Path path) {
         }
     }
 
-    /** Root treats another user's directory as read-only, and leaves its renewal to that user. */
+    /** Returns whether this process may renew the directory. Root treats another user's directory as read-only. */
     boolean isWritable() {
         return findRefusal().isEmpty();
     }
@@ -163,8 +166,10 @@ record EnrollmentWriter(Path path) {
     }
 
     /**
-     * A link cannot replace a directory, which a copy may have here. That directory is renamed onto an empty one, which
-     * fails harmlessly if another process has just replaced it. OverlayFS can only delete a directory of the image.
+     * Replaces a file with a link. If the credentials were copied without their links, the file may be a directory,
+     * which a link cannot replace. That directory is first moved aside, by a rename that fails harmlessly if another
+     * process has just replaced it. On OverlayFS, a directory from the container's image cannot be renamed, so it is
+     * deleted.
      */
     private void replace(Path file, Path link) throws IOException {
         if (Files.isDirectory(file, NOFOLLOW_LINKS)) {
@@ -186,7 +191,10 @@ record EnrollmentWriter(Path path) {
         }
     }
 
-    /** Compares two modification times, because the clock of a file server can differ from this machine's. */
+    /**
+     * Returns whether a directory is old enough to delete. Its age is measured against the latest directory instead of
+     * this machine's clock, because a file server's clock can differ.
+     */
     private static boolean isOld(Path issued, Path latest) throws IOException {
         try {
             Duration age = Duration.between(

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when an enrolled directory is renewed. It polls the directory instead of setting one long timer, because
  * another process may renew first, and because timers stop while a machine is suspended. A renewal is due when either
- * the wall clock or the monotonic clock reaches its time. The first covers a suspension, and the second a wall clock
- * that is set back.
+ * the wall clock or the monotonic clock reaches its time. The wall clock keeps running during a suspension, and the
+ * monotonic clock still works if the wall clock is set back.
  *
  * <p>Renewals run on the scheduler, one at a time. Mutable state is guarded by {@code this}.
  */
@@ -37,7 +37,10 @@ public final class Renewer implements Renewal {
     /** Once the credentials have expired, the node's lease is running out, so the retries are more frequent. */
     private static final Duration MAX_RETRY_DELAY_AFTER_EXPIRY = Duration.ofSeconds(10);
 
-    /** Exceeds the time for which a load balancer keeps using a gateway that has lost etcd. */
+    /**
+     * How long a refusal may be blamed on an outdated gateway. A load balancer stops using a gateway that has lost etcd
+     * within this time.
+     */
     private static final Duration MAX_GATEWAY_LAG = Duration.ofSeconds(20);
 
     private final Supplier<EnrollmentState> directory;
@@ -48,7 +51,7 @@ public final class Renewer implements Renewal {
     private final RandomGenerator random;
     private final Backoff backoff;
 
-    /** A check needs its own scheduler, because its call may wait for a renewal. */
+    /** The scheduler of the {@link UpdateCheck}. It is separate, because a check's call may wait for a renewal. */
     private final SessionScheduler checks = new SystemScheduler();
 
     private volatile RenewalListener listener = renewed -> {};
@@ -61,7 +64,10 @@ public final class Renewer implements Renewal {
     private @Nullable CompletableFuture<@Nullable Void> requested;
     /** Until this time, further refusals request no renewal. */
     private long ignoreRefusalsUntil;
-    /** The end of {@link #isGatewayLagPlausible}. It precedes the next renewal, so a lasting refusal is reported. */
+    /**
+     * Until this time, {@link #isGatewayLagPlausible} returns true. The time ends before a refusal can request the next
+     * renewal, so that a lasting refusal is eventually reported as permanent.
+     */
     private long assumeLagUntil;
 
     Renewer(
@@ -97,7 +103,8 @@ public final class Renewer implements Renewal {
                 renewal.accept(List.of());
                 reload();
             } catch (EnrollmentException e) {
-                // A restored gateway may not know the key, which must not keep a member from starting (S1).
+                // With expired credentials, start anyway if the failure may be temporary. That includes not_enrolled,
+                // because a gateway that was restored from a backup may not know the key (S1).
                 boolean isInconclusive = e.isTransient() || e.reason().equals("not_enrolled");
                 if (!isValid && !(isInconclusive && state().isUsable())) {
                     throw e;

@@ -21,7 +21,8 @@ final class SidecarConnection {
     synchronized List<String> report(EnrollmentState state) {
         if (client == null || !state.equals(openedWith)) {
             close();
-            // The files of one renewal are not an enrolled directory, so this client does not renew them.
+            // These files are in an issued-… directory, which is not an enrolled directory, so this client does not
+            // start a second renewer.
             client = GatewayClient.builder()
                     .targets(state.targets())
                     .credentials(state.files())

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports the version of an enrolled directory to a gateway, and renews the directory early if the gateways' addresses
- * or CAs have changed. A check causes at most one renewal, and the random intervals spread those of a fleet. The
- * {@link Renewer} finds the new files as if another process had written them. Runs on its scheduler only.
+ * or CAs have changed. A check causes at most one renewal. The intervals are random, so that the nodes do not all renew
+ * at once. The {@link Renewer} finds the new files as if another process had written them. Runs on its scheduler only.
  */
 public final class UpdateCheck {
 
@@ -32,17 +32,23 @@ public final class UpdateCheck {
     private static final long MIN_INTERVAL_MILLIS = 30_000;
     static final long MAX_INTERVAL_MILLIS = 45_000;
 
-    /** A report can advance a CA rotation, so the other processes that read the directory get time to reload it. */
+    /**
+     * The time between a renewal and the report of its version. The report can advance a CA rotation, so the other
+     * processes that read the directory must have time to reload it first.
+     */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(15);
 
-    /** The numbers of missed checks before the first renewal of an outage, and between the later ones. */
+    /**
+     * If the node port is unreachable, a renewal may fetch its new address. The first such renewal follows this many
+     * missed checks, and later ones follow every {@link #RENEWAL_INTERVAL} checks.
+     */
     private static final int FIRST_RENEWAL = 2;
 
     private static final int RENEWAL_INTERVAL = 8;
 
     /**
-     * The number of timeouts per renewal, which covers at least five minutes. A gateway that accepts connections but
-     * does not respond is most likely overloaded, and renewals would add to that.
+     * If the checks time out, only one in this many causes a renewal, which is at most one in five minutes. A gateway
+     * that accepts connections but does not respond is most likely overloaded, and renewals would add to its load.
      */
     private static final int TIMEOUTS_PER_RENEWAL = 11;
 
@@ -87,7 +93,9 @@ public final class UpdateCheck {
             return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request)
                     .getRenewalAddressesList();
         } catch (GatewayException e) {
-            // A timeout may come from former addresses that drop packets, and a closed port may have just opened.
+            // Probe the ports to distinguish an overloaded gateway (DEADLINE_EXCEEDED) from one that may have moved
+            // (UNAVAILABLE). The error alone does not: an old address may drop packets, and a closed port may have just
+            // opened.
             if (Failures.hasCode(e, Status.Code.DEADLINE_EXCEEDED)
                     || ConnectionFault.causes(e).stream().anyMatch(ConnectException.class::isInstance)) {
                 throw Failures.from(
@@ -132,7 +140,8 @@ public final class UpdateCheck {
         try {
             addresses = gateway.apply(state);
         } catch (GatewayException e) {
-            // The node port may have moved while the enrollment port has not, or its address may have been corrected.
+            // After several failures, try a renewal, which also fetches the current addresses. The node port may have
+            // moved while the enrollment port has not, or an administrator may have corrected its address.
             if (!countFailure(e) || e.retryAfter().isPresent()) {
                 throw e;
             }

@@ -26,7 +26,8 @@ public final class AdvertisedAddress {
     }
 
     AdvertisedAddress() {
-        // A host with many containers has hundreds of interfaces, which are too slow to list at each heartbeat.
+        // Test the address by binding a socket to it. Listing the interfaces at each heartbeat would be too slow on a
+        // host with hundreds of containers.
         this(address -> new DatagramSocket(0, address).close());
     }
 

@@ -10,7 +10,10 @@ import java.security.SecureRandom;
 public final class ClusterRecovery {
     private ClusterRecovery() {}
 
-    /** Returns the new epoch. The request's fields describe the parameters. */
+    /**
+     * Opens a new epoch, and returns it. {@code RecoverClusterRequest} in {@code gateway.proto} explains the
+     * parameters.
+     */
     public static long openEpoch(GatewayClient client, long memberOfEpoch, long endedEpoch) {
         RecoverClusterRequest request = RecoverClusterRequest.newBuilder()
                 .setNodeId(client.nodeId().orElseThrow())

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * Decides whether an exception is a failure, and remembers the one that ends this process (H2). Thread-safe.
  *
- * <p>A failure changes what a deregistration reports, but never when it is sent. No waiting node probes a member that
- * has deregistered (B4), and only the program or its adapter can know when the member's server has stopped.
+ * <p>This class only supplies the failure that a deregistration reports, and never deregisters a node itself. Once all
+ * members have deregistered, a new cluster may start without any check that their servers have stopped (B4). Only the
+ * program or its adapter knows when its server has stopped, so it must choose the moment.
  */
 public final class Crashes {
     private static final AtomicReference<String> UNCAUGHT = new AtomicReference<>("");
@@ -22,7 +23,10 @@ public final class Crashes {
         return isInterrupted || isShuttingDown() ? "" : typeOf(cause);
     }
 
-    /** The message is omitted, because it can contain secrets, and every node of the namespace can read the result. */
+    /**
+     * Returns the exception's class name. Its message may contain secrets, and every node of the namespace can read the
+     * result.
+     */
     private static String typeOf(Throwable cause) {
         return Printable.line(cause.getClass().getName(), Printable.MAX_MESSAGE_LENGTH);
     }
@@ -34,13 +38,15 @@ public final class Crashes {
 
     /** See {@link io.rollcall.client.GatewayClient#exitWithFailure}. */
     public static void exit(Thread thread, Throwable cause) {
-        // After SIGTERM, the shutdown hooks close what other threads still use, which makes those threads throw.
+        // An exception during the shutdown is no failure. After SIGTERM, the shutdown hooks close what other threads
+        // still use, which makes those threads throw.
         boolean isFirst = !isShuttingDown() && UNCAUGHT.compareAndSet("", typeOf(cause));
         // The program may have no logging provider, so print what the JVM would have printed.
         System.err.print("Exception in thread \"" + thread.getName() + "\" ");
         cause.printStackTrace(System.err);
         if (isFirst) {
-            // System.exit never returns, and a shutdown hook may wait for the current thread to terminate.
+            // Exit on a new thread. System.exit never returns, so a shutdown hook that waits for this thread would
+            // hang.
             Thread exit = new Thread(() -> System.exit(1), "rollcall-exit");
             exit.setDaemon(false);
             try {

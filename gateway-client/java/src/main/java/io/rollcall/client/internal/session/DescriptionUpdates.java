@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 final class DescriptionUpdates {
     private static final Logger log = LoggerFactory.getLogger(DescriptionUpdates.class);
 
-    /** The time between updates that have reached a limit. It leaves half of a node's default write rate to reports. */
+    /**
+     * The time between updates once the node has hit a rate limit. Updates then use only half of a node's default write
+     * rate, which leaves the rest to its ready and leader reports.
+     */
     private static final Duration THROTTLED_INTERVAL = Duration.ofSeconds(2);
 
     private final LongSupplier nanoTime;
@@ -32,7 +35,10 @@ final class DescriptionUpdates {
     private NodeDescription latest;
     private NodeDescription accepted;
 
-    /** Stays true if the application returns to the accepted value, because a failed call may have been applied. */
+    /**
+     * Whether an update must be sent. It stays true even if the application reverts to the accepted description,
+     * because a call that seemed to fail may have changed the gateway's copy.
+     */
     private boolean isPending;
 
     /** Whether the gateway may have stored more than one description, so that a restore can bring back an old one. */
@@ -89,7 +95,10 @@ final class DescriptionUpdates {
         return !description.equals(accepted) && markPending();
     }
 
-    /** Makes an update pending if a heartbeat's revision does not prove that the gateway still has the last one. */
+    /**
+     * Sends the description again if the gateway may have lost the last update, as after a restore. That is possible if
+     * a heartbeat's revision is older than the update's, or is from another registry or branch.
+     */
     synchronized void onHeartbeat(Revision current, Revision acceptedAt) {
         if (hasChanged && (!isSameHistory(current, acceptedAt) || current.number() < acceptedAt.number())) {
             isPending = true;
@@ -101,7 +110,10 @@ final class DescriptionUpdates {
         return one.registryId().equals(other.registryId()) && one.branch() == other.branch();
     }
 
-    /** Compares the gateway's entry with what it has accepted. Returns whether an update has become pending. */
+    /**
+     * Compares the node's entry in a view with the description that the gateway last accepted, and sends the
+     * description again if they differ. Returns whether an update has become pending.
+     */
     synchronized boolean onListed(Node entry, Revision listedAt, Revision acceptedAt) {
         if (isSameHistory(listedAt, acceptedAt) && listedAt.number() < acceptedAt.number()) {
             return false; // The watch has not received the update yet.

@@ -26,7 +26,10 @@ public final class EpochRequester {
     private static final Logger log = LoggerFactory.getLogger(EpochRequester.class);
     private static final long MIN_PAUSE_MILLIS = 2_000;
 
-    /** Limits the repeated requests of a whole namespace to a tenth of its default write rate. */
+    /**
+     * The pause between a node's requests grows by this much for each node in the namespace. Together, all nodes then
+     * use at most a tenth of the namespace's default write rate.
+     */
     private static final long PAUSE_MILLIS_PER_NODE = 50;
 
     private final RetryingCalls calls;
@@ -41,10 +44,13 @@ public final class EpochRequester {
     private @Nullable RequestEpochResponse response;
     private long respondedAt;
 
-    /** A node timeout after the last successful probe, in the scheduler's nanoseconds. Only its tasks use this field. */
+    /**
+     * Until this time, the members count as running even if a probe fails. It is one node timeout after the last
+     * successful probe, in the scheduler's nanoseconds. Only the scheduler's tasks use this field.
+     */
     private long presumedRunningUntil;
 
-    /** The facts whose change makes a request due immediately. */
+    /** The situation in which the node waits. If any part of it changes, a new request is sent immediately. */
     private record Wait(int nodeId, long incarnation, boolean hasLiveMember) {}
 
     public EpochRequester(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler) {
@@ -130,7 +136,8 @@ public final class EpochRequester {
                             + running.getHost() + " accepts connections on port " + running.getPort())
                     .build();
         }
-        // A long outage involves thousands of probes, so one brief network fault must not end the epoch.
+        // Report the members as gone only after their probes have failed for a whole node timeout. A long outage
+        // involves thousands of probes, and one brief network fault must not end the epoch.
         long leftMillis =
                 Duration.ofNanos(presumedRunningUntil - scheduler.nanoTime()).toMillis();
         return leftMillis > 0 ? reply.toBuilder().setTimeLeftMs(leftMillis).build() : send(current, reply.getProbeId());

@@ -3,9 +3,15 @@ package io.rollcall.client.internal.session;
 import io.rollcall.client.GatewayException;
 import java.util.concurrent.TimeUnit;
 
-/** Tracks the refusals of a session that never replaces an active session of its node (S3). Thread-safe. */
+/**
+ * Tracks whether another process holds this node's session. Under {@code rollcall run}, a registration is exclusive:
+ * the gateway refuses it instead of replacing an active session of the same node (S3). Thread-safe.
+ */
 public final class ExclusiveClaim {
-    /** One heartbeat proves nothing, because the kernel can still deliver a request of a killed process. */
+    /**
+     * How many heartbeats of the other session prove that its process is running. One is not enough, because the kernel
+     * can still deliver a request of a process that was killed.
+     */
     private static final int HEARTBEATS_OF_A_DUPLICATE = 2;
 
     private boolean isContested;
@@ -38,7 +44,9 @@ public final class ExclusiveClaim {
         return isContested;
     }
 
-    /** Returns whether that other session belongs to a running process. */
+    /**
+     * Returns whether the session that blocks this one belongs to a running process, and is not left over from a crash.
+     */
     public synchronized boolean isDuplicate() {
         return otherHeartbeats >= HEARTBEATS_OF_A_DUPLICATE;
     }

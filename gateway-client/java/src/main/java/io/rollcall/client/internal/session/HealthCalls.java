@@ -58,8 +58,8 @@ public final class HealthCalls {
     }
 
     /**
-     * Opens a session in which an unlisted service can report its failure, and returns the incarnation. The session is
-     * never ready, and replaces no active session.
+     * Registers a service that is not listed, only so that it can report its failure, and returns the incarnation. The
+     * session never becomes ready, and does not replace an active session of the node.
      */
     public static long registerForFailure(GatewayClient client, NodeDescription service) {
         RegisterNodeRequest request = RegisterNodeRequest.newBuilder()

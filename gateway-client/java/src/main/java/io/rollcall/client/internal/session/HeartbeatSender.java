@@ -117,7 +117,8 @@ public final class HeartbeatSender {
             try {
                 sendUnary(request, timeout);
             } catch (GatewayException e) {
-                // The stream remains usable for as long as its own token is valid.
+                // A refusal of this extra heartbeat is not fatal, because the stream works for as long as the token
+                // with which it was opened is valid.
                 if (Failures.hasCode(e, Status.Code.RESOURCE_EXHAUSTED)) {
                     previousToken = presented; // The next heartbeat presents the token again.
                 } else if (!Failures.hasCode(e, Status.Code.UNAUTHENTICATED)) {

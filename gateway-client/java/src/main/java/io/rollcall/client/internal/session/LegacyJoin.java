@@ -25,15 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a legacy node through the ready step, without which it could not start the next epoch under {@code when-empty}
- * (B4). Such a node cannot discard a cluster, so it reports ready before it learns of its grant or its peers.
- * Only one thread at a time may call {@link #await}.
+ * Performs the ready step on behalf of a legacy node. Under {@code when-empty}, only a joining node can start the next
+ * epoch (B4). A legacy application cannot discard a cluster once it has started one, so this class reports ready first,
+ * and only then reveals the grant or the peers to the application. Only one thread at a time may call {@link #await}.
  */
 public final class LegacyJoin {
     private static final Logger log = LoggerFactory.getLogger(LegacyJoin.class);
     private static final Duration MAX_LEADER_WAIT = Duration.ofSeconds(1);
 
-    /** Exceeds the defaults of {@code stream-grace} and of the next sweep together. */
+    /**
+     * How long the gateway needs, with its default settings, to suspect a process that has exited. That is
+     * {@code stream-grace} plus the time until it next checks the leases.
+     */
     private static final Duration CRASH_DETECTION_TIME = Duration.ofSeconds(5);
 
     private final ClientContext context;
@@ -77,8 +80,9 @@ public final class LegacyJoin {
     }
 
     /**
-     * Returns the session once the node is ready. After a timeout, the node keeps waiting in the background,
-     * because B4 can require it to stay connected for longer than one call. Any other failure ends the session.
+     * Returns the session once the node is ready. After a timeout, the node keeps waiting in the background, because
+     * the gateway may start the next epoch only after the node has been connected for longer than one call lasts (B4).
+     * Any other failure ends the session.
      */
     public LegacySession await(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -108,8 +112,9 @@ public final class LegacyJoin {
     }
 
     /**
-     * If the node's previous process has not left, its peers may have exited too, and still be listed as ready. Joining
-     * them would keep their epoch alive, so that no node would ever bootstrap.
+     * Waits until the gateway has had time to detect crashed peers. If this node's previous process is still listed as
+     * ready, the whole cluster may have just crashed, so its peers' entries may be outdated too. A node that joined
+     * those dead peers would keep their epoch alive, and no node would ever bootstrap.
      */
     private void awaitCrashDetection(long deadline) throws InterruptedException, TimeoutException {
         if (doubtfulEpoch == 0) {
@@ -139,7 +144,10 @@ public final class LegacyJoin {
         }
     }
 
-    /** Legacy nodes expect the bootstrap node to lead (B6), but it can report that only after it is ready. */
+    /**
+     * Waits briefly for a leader. Legacy nodes expect the bootstrap node to be the leader from the start (B6), but that
+     * node can report itself only after it is ready.
+     */
     private Optional<Node> awaitLeader(long deadline) throws InterruptedException {
         try {
             Duration limit = Collections.min(List.of(MAX_LEADER_WAIT, until(deadline)));
@@ -169,7 +177,11 @@ public final class LegacyJoin {
         return node.id() == member.nodeId() || (!node.joining() && node.epoch() == epoch());
     }
 
-    /** The gateway's reply to a joining node predates its peers' readiness, and an update does not repeat the grant. */
+    /**
+     * Returns the registration as the legacy application must see it. The gateway's first reply dates from before the
+     * peers were ready, so the result of {@link #await} replaces its peers and its leader. The reply to an update does
+     * not repeat the bootstrap grant, so the grant is carried over within the session.
+     */
     Registration forApplication(Registration latest) {
         Registration first = result;
         if (first != null && first.revision().equals(latest.revision())) {

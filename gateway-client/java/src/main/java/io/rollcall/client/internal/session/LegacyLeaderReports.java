@@ -28,9 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the leader reports of a legacy node, whose application reports only after an election. A bootstrap grant counts
- * as a report of the node itself, which confirms the grant (B3). The gateway forgets the leader when its lease expires
- * (L3), so this class repeats the node's report of itself in the next session, unless any reply has contradicted it.
+ * Sends the leader reports of a legacy node, whose application reports only after an election. A node that receives the
+ * bootstrap grant also reports itself as the leader, which confirms the grant (B3).
+ *
+ * <p>The gateway forgets a leader whose lease expires (L3), and the application would not report again. This class
+ * therefore remembers a node's report of itself as a claim, and repeats it in the next session. It drops the claim as
+ * soon as any reply shows another leader, term or epoch.
  *
  * <p>Thread-safe. The state is guarded by {@code this}, which is never held during a call.
  */
@@ -111,7 +114,8 @@ public final class LegacyLeaderReports implements ReplyObserver {
         } else if (reply instanceof HeartbeatResponse heartbeat
                 && heartbeat.getStatus().equals("acknowledged")) {
             adoptGrant();
-            // The application may never ask who leads, and a deposed leader must not return after all leases expire.
+            // While there is a claim, check the leader after each change. The application may never read it, so a
+            // deposed leader would not notice, and would repeat its claim after all leases have expired.
             if (claim != null && (claim.incarnation() != loop.incarnation() || !revision.equals(checkedAt))) {
                 scheduler.schedule(Duration.ZERO, this::check);
             }
@@ -126,7 +130,10 @@ public final class LegacyLeaderReports implements ReplyObserver {
         }
     }
 
-    /** Reads the leader, which may end the claim, and then sends it if necessary. The next heartbeat causes a retry. */
+    /**
+     * Reads the leader, which drops the claim if another node leads, and then sends the claim unless this session
+     * already has. After a failure, the next heartbeat causes another attempt.
+     */
     private void check() {
         try {
             if (claim().isPresent()) {

@@ -56,7 +56,10 @@ final class LegacyListener implements SessionListener {
         }
     }
 
-    /** The session's thread can deliver the first registration late, but the node must see its grant only once. */
+    /**
+     * Returns whether this session's registration is forwarded for the first time. Both the joining thread and the
+     * session's thread can deliver it, but the application must see its grant only once.
+     */
     private synchronized boolean markForwarded(Registration registration) {
         boolean isNew = forwardedIncarnation != registration.incarnation();
         forwardedIncarnation = registration.incarnation();

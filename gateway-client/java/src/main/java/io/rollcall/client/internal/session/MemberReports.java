@@ -45,7 +45,7 @@ public final class MemberReports {
     /** The revision in the reply to the last leader report. */
     private long answeredAt;
 
-    /** The revision of the latest view that has contradicted that report since it was sent, or 0. */
+    /** The revision of the latest view that has contradicted the last leader report, or 0 if no view has. */
     private long undoneAt;
 
     /** Whether a report or a registration has arrived since the current step began. */
@@ -65,7 +65,10 @@ public final class MemberReports {
     }
 
     private record Leader(int id, OptionalLong term, boolean isWithdrawn) {
-        /** Returns whether an operator (L1) or a delayed request of this node has undone the report. */
+        /**
+         * Returns whether the view lacks the effect of this report. An operator may have cleared the leader (L1), or an
+         * older request of this node may have arrived late.
+         */
         boolean isUndoneIn(ClusterView view, int self) {
             OptionalInt recorded = view.leaderId();
             long recordedTerm = view.term();
@@ -107,7 +110,10 @@ public final class MemberReports {
         }
     }
 
-    /** The first report of a node is never replaced, because a caller waits for its result. */
+    /**
+     * Sends the ready report again, with the current readiness. A first report that is still pending is left alone,
+     * because a caller waits for its result.
+     */
     private synchronized void repeatReady() {
         if (ready != null && (ready.hasBeenReady() || ready.isAcknowledged())) {
             ready = new Ready(ready.start(), true, new CompletableFuture<>());
@@ -148,7 +154,10 @@ public final class MemberReports {
         leader = null;
     }
 
-    /** Also called after each registration, because the gateway forgets the leader when its session ends (L3). */
+    /**
+     * Sends the reports without delay. This is also called after each registration, because the gateway forgets the
+     * leader when the leader's session ends (L3).
+     */
     public synchronized void sendSoon() {
         isLeaderDue = true;
         hasNews = true;
@@ -219,8 +228,9 @@ public final class MemberReports {
         try {
             calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);
         } catch (GatewayException e) {
-            // Nobody waits for the report of a node that has been ready, so that report is retried until the session
-            // ends. If the registry is lost first, the session continues, and the node must not stay joining.
+            // Only a node that has never been ready gives up, and its caller receives the refusal. For a member, nobody
+            // waits for the result, so the report is retried until the session ends. If the gateway loses its state
+            // before then, the session continues, and the node would otherwise stay listed as joining.
             if (!e.hasReason("EPOCH_ENDED") || report.hasBeenReady()) {
                 throw e;
             }

@@ -35,7 +35,8 @@ public final class MemberSession {
             throw new IllegalArgumentException("a named run cannot have an epoch file, because no further run could"
                     + " start without a reset; omit either the run or the epoch file");
         }
-        // The watch delivers the nodes. Only legacy applications also read them from their registrations.
+        // A member receives the nodes through its watch, so its registrations need not list them. The exception is a
+        // legacy application, which reads them from the registration.
         SessionOptions declared = options.withNodeList(listener instanceof LegacyListener);
         loop = new SessionLoop(client, description, declared, listener, new SystemScheduler(), new SecureRandom());
         reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
@@ -74,7 +75,10 @@ public final class MemberSession {
         checkRegistration(view);
     }
 
-    /** Called whenever the session or the view has changed, because either may be the first to do so. */
+    /**
+     * Sends a heartbeat at once if the view shows that the session has ended. Called after each change of the session
+     * or the view, because either can arrive first.
+     */
     private void checkRegistration(ClusterView view) {
         if (loop.outage().isEmpty()
                 && loop.latest()

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
-/** A session whose first registration blocks the caller, and which has no ready step. Thread-safe. */
+/**
+ * A session without the ready step, as {@code GatewayClient.register} returns it. Its first registration blocks the
+ * caller. Thread-safe.
+ */
 public sealed class RegisteredSession implements NodeSession permits LegacySession {
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 

@@ -51,8 +51,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
- * sends a heartbeat or a registration, and schedules the next step. Updates are sent by these steps too, because the
- * gateway could take a concurrent registration for a replacement. The other methods may be called from any thread.
+ * sends a heartbeat or a registration, and schedules the next step. Updates are sent by these steps too, because an
+ * update is a registration, and the gateway could mistake a concurrent one for another process that replaces the node.
+ * The other methods may be called from any thread.
  */
 public final class SessionLoop {
 
@@ -213,8 +214,9 @@ public final class SessionLoop {
     }
 
     /**
-     * A new node has nothing to stop, and receives the refusal as an exception instead. If the files have changed during
-     * the call, only the previous certificate may be revoked.
+     * Returns whether a refusal ends the session as revoked. It does not for a node that has never registered or been a
+     * member, whose caller receives the refusal as an exception instead. Nor does it if the credential files changed
+     * during the call, because only the previous certificate may be revoked.
      */
     private boolean isRevoked(GatewayException failure, List<String> stampsBeforeCall) {
         return failure.hasReason(Failures.REVOKED)
@@ -331,9 +333,13 @@ public final class SessionLoop {
         }
     }
 
-    /** An update runs between two heartbeats, which detect an outage or the end of the session. */
+    /**
+     * Sends the pending update. A failure is only logged, because the next heartbeat detects an outage or the end of
+     * the session.
+     */
     private void sendUpdate() {
-        // An update renews the lease, and the gateway ignores a broken stream unless it carried the latest renewal.
+        // Follow the update with a heartbeat. The update renews the lease outside the stream, and the gateway treats a
+        // broken stream as a sign of a crash only if that stream carried the latest renewal.
         isHeartbeatDue = true;
         try {
             Registration updated = sendRegistration(deadline(), updates.latest());
@@ -343,8 +349,9 @@ public final class SessionLoop {
                             .equals(current().revision().registryId())) {
                 registration = updated;
             } else if (updated.bootstrap() || !hasEpochEnded(updated.revision())) {
-                // The update has become a new registration. The next step repeats it and notifies the listener, because
-                // a new session would lose the grant.
+                // The epoch or the registry has changed, so the gateway treated the update as a new registration. The
+                // next step repeats it with the same incarnation and notifies the listener. A new incarnation would
+                // lose a bootstrap grant that the update has received.
                 transitionTo(SessionState.REJOINING);
             }
         } catch (GatewayException e) {
@@ -373,7 +380,8 @@ public final class SessionLoop {
                 }
             }
             case SESSION_END_REMOVED -> end(SessionState.EVICTED);
-            // RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
+            // A member must stop after RESET. The gateway can cancel a bootstrap grant without changing the epoch, and
+            // would then accept the member's next registration.
             case SESSION_END_RESET -> {
                 if (memberOfEpoch != 0) {
                     end(SessionState.EPOCH_ENDED);
@@ -388,7 +396,10 @@ public final class SessionLoop {
         }
     }
 
-    /** Holds the monitor, so that a ready report takes effect either before the new session or not at all. */
+    /**
+     * Starts a new incarnation. The method is synchronized so that {@link #markReady} cannot apply the old session's
+     * ready report to the new one.
+     */
     private synchronized void beginSession() {
         incarnation = freshIncarnation();
     }
@@ -401,7 +412,10 @@ public final class SessionLoop {
         }
     }
 
-    /** Registers again. If the gateway refuses a pending update, the node must not stay unlisted for it. */
+    /**
+     * Registers again. If the gateway refuses the latest description, the node registers with the last accepted one
+     * instead, so that a bad update does not keep it unlisted.
+     */
     private void rejoin() {
         NodeDescription attempted = updates.latest();
         try {
@@ -513,8 +527,9 @@ public final class SessionLoop {
         }
         recordResponse();
         notifier.registered(newRegistration);
-        // The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
-        // first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        // Send the first heartbeat at once, because it opens the stream by which the gateway detects a crash. Wait an
+        // interval only if the previous session ended at its first heartbeat. Two gateways with different registries
+        // could otherwise make the node register in a busy loop.
         if (!awaitsFirstHeartbeat) {
             isHeartbeatDue = true;
         }
@@ -522,7 +537,10 @@ public final class SessionLoop {
         scheduleHeartbeat();
     }
 
-    /** The next heartbeat is due immediately after a request for one, or a higher epoch, during the last call. */
+    /**
+     * Schedules the next heartbeat. It is sent at once if one was requested, or a higher epoch was seen, during the
+     * last call.
+     */
     private synchronized void scheduleHeartbeat() {
         Revision seen = lastSeen;
         lastSeen = null;
@@ -577,7 +595,8 @@ public final class SessionLoop {
         if (close()) {
             long current = incarnation;
             Registration latest = registration;
-            // Until a new session has registered, as in the next epoch, the previous one may still be listed.
+            // If the node was between two sessions, as after a new epoch, the previous one may still be listed. End it
+            // too.
             if (leave(current, removal) && latest != null && latest.incarnation() != current) {
                 leave(latest.incarnation(), removal);
             }
@@ -623,7 +642,7 @@ public final class SessionLoop {
         return true;
     }
 
-    /** Makes later registrations declare whether the member has taken back its ready report (B9). */
+    /** Makes later registrations declare whether the member is unready (B9). */
     void setUnready(boolean value) {
         isUnready = value;
     }

@@ -34,7 +34,10 @@ public final class StartFinder {
                 .map(members -> new ClusterStart(registration.epoch(), false, false, members));
     }
 
-    /** Returns whether both starts concern the same cluster. A voided grant can leave the epoch unchanged (B7). */
+    /**
+     * Returns whether both starts concern the same cluster. Equal epochs are not enough, because the gateway can cancel
+     * a node's bootstrap grant without changing the epoch (B7).
+     */
     public static boolean isSameAttempt(ClusterStart one, ClusterStart other) {
         return one.epoch() == other.epoch() && one.bootstrap() == other.bootstrap();
     }
@@ -48,7 +51,10 @@ public final class StartFinder {
                                 .isEmpty());
     }
 
-    /** Returns whether a leader-eligible joining node has neither a ready member nor an active bootstrap node. */
+    /**
+     * Returns whether a joining node cannot proceed in this epoch, because no member is ready or the bootstrap node is
+     * suspected. Only a leader-eligible node can be stalled.
+     */
     static boolean isStalled(Registration registration, ClusterView view) {
         if (!includes(view, registration)
                 || isOutdated(registration, view)

@@ -13,7 +13,8 @@ import org.pcollections.TreePMap;
 
 /**
  * The nodes of a view by id. Immutable. A change takes O(log n) time, because the new map shares the rest of its tree
- * with the old one. The map also maintains what members check after every change, so that they need not scan it.
+ * with the old one. The map also keeps count of the live and the ready members, so that a member need not scan all
+ * nodes after every change.
  */
 @SuppressWarnings("JdkObsolete") // ClusterView exposes a SortedMap.
 public final class NodeMap extends AbstractMap<Integer, Node> implements SortedMap<Integer, Node> {

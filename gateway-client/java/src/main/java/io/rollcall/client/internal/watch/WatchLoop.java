@@ -190,7 +190,10 @@ public final class WatchLoop {
         subscriptions.forEach(subscription -> subscription.deliver(event));
     }
 
-    /** Its monitor orders the first delivery, on the subscriber's thread, before those on the watch's thread. */
+    /**
+     * One listener. Its first view is delivered on the subscriber's thread, and later events on the watch's thread. The
+     * methods are synchronized so that these cannot overtake the first view.
+     */
     private final class Subscription {
         private final WatchListener listener;
         private final Runnable afterEvent;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class LegacyListenerTest {
 
-    /** The interface's default methods would silently drop an event. */
+    /** If LegacyListener inherited a default method, it would silently drop that event instead of forwarding it. */
     @Test
     void everyCallback_isOverridden() {
         assertThat(LegacyListener.class.getMethods())
