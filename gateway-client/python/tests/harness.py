@@ -190,7 +190,7 @@ def untrusted_files() -> DevCerts:
 def _class_archive() -> List[str]:
     """Returns the JVM options that make a gateway start faster by using a class data sharing (CDS) archive.
 
-    Only the long tests start enough gateways to make up for creating the archive. The others use it if it exists.
+    Creating the archive takes time, which pays off only in the long tests. The other tests use it if it exists.
     """
     script = 'source "$1"; ' + ("archive_gateway_classes >&2; " if LONG else "")
     script += 'use_class_archive "$GATEWAY"; printf "%s\\n" "${CLASS_ARCHIVE[@]}"'

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from harness import ROOT, TIMEOUT, eventually
 
-# The final cat exits when its input closes, at the latest with the test process. The kernel then kills all other
-# processes of the machine. Until then, the shell reaps orphans.
+# The init script of a machine. Its final cat exits when its input closes, at the latest when the test process exits.
+# The kernel then kills all other processes of the machine. Until then, the shell reaps orphans.
 _BOOT = """
 for directory in /run /var/lib /dev/shm; do mount -t tmpfs tmpfs $directory; done
 mkdir /run/etc /run/etc-work

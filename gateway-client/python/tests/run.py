@@ -32,7 +32,7 @@ class LoggingResult(unittest.TextTestResult):
 
 
 class TierLoader(unittest.TestLoader):
-    """Loads the tests of the given tiers. It need not filter the long ones, because ``long_form`` removes them."""
+    """Loads the tests of the given tiers. Long tests need no filter here, because ``long_form`` removes them."""
 
     def __init__(self, tiers):
         super().__init__()

@@ -29,7 +29,7 @@ def responds(send, channel, timeout):
 
 class RulesTest(unittest.TestCase):
     def test_a_peer_channel_is_replaced_only_after_continued_silence(self):
-        # A call is its outcome, its start and its end.
+        # Each call is written as its outcome, its start time and its end time.
         for calls, is_dead in (
             ("UNAVAILABLE 0 0", True),
             ("OK 0 0, missed 60 65", True),
@@ -136,7 +136,8 @@ class DeadConnectionsTest(GatewayCase):
             return request
 
         relay, _ = self.connect(wait)
-        # The caller must not close the connection first, because the relay would then close the other side.
+        # Turn off the caller's own keepalive timeout. If the caller closed the connection, the relay would close the
+        # server's side too, and the test would prove nothing about the server.
         with self.tls.grpc_channel(1, relay.target, options=[("grpc.keepalive_timeout_ms", 3_600_000)]) as channel:
             call = channel.unary_unary("/Peer/Echo").future(b"x")
             self.assertTrue(started.wait(TIMEOUT))

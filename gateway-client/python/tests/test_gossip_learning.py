@@ -211,7 +211,8 @@ class GossipLearningTest(GatewayCase):
         eventually(lambda: len(operator.nodes()) == 4, "the node of the second run has registered")
         waiting = self.running.pop(3)
         try:
-            # If the group had added the waiting node, two members would not be a majority.
+            # The node of the other run must not have become a voter. If it had, the group would have four members, and
+            # the two that remain after this kill would not be a majority.
             self.await_rounds()
             self.kill_nodes(0)
             self.await_rounds()

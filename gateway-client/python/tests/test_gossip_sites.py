@@ -21,8 +21,8 @@ STATUS, DOCTOR = (f"{line} --timeout 60s" for line in code_blocks(GUIDE, "Check 
 HOST_NETWORK, PUBLISHED_PORTS = code_blocks(GUIDE, "Run a node in Docker")
 RUN_TIMEOUT = 5 * TIMEOUT
 
-# PySyncObj connects from the higher address to the lower one. Raft therefore works if the hub leads, and only the
-# gossip fails, which is the case that yields wrong results.
+# The hub gets the lowest address. PySyncObj connects from the higher address to the lower one, so Raft works through
+# the NATs if the hub leads. Only the gossip fails then, and that is the case which yields wrong results.
 HUB_NETWORK, PRIVATE_NETWORK = "192.0.2", "192.168"
 NAT = """
 iptables -t nat -A POSTROUTING -o eth0 -j MASQUERADE --random

@@ -26,7 +26,10 @@ def instance(name: str, value: object, kind: type[T]) -> T:
 
 
 def text(name: str, value: object) -> str:
-    """Also refuses lone surrogates, which Python uses for undecodable bytes in arguments and environment variables."""
+    """Returns a string that can be sent as UTF-8.
+
+    That excludes lone surrogates, which Python uses for undecodable bytes in arguments and environment variables.
+    """
     result = instance(name, value, str)
     try:
         result.encode()

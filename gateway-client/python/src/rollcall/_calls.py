@@ -22,15 +22,16 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
-# How many seconds a new connection is kept at most although calls time out. Its handshake may wait at the gateway, but
-# gRPC does not reveal whether TCP has connected, and TCP's own retries become rare after this time.
+# For at most this many seconds, a new connection is kept although its calls time out, because its handshake may be
+# waiting at a busy gateway. gRPC does not reveal whether TCP has connected at all. If it has not, TCP retries only
+# rarely after this time, so a new connection is faster.
 _HANDSHAKE_TIMEOUT = 15.0
 # A new connection that fails after this many seconds counts as a timeout. The gateway is probably overloaded.
 _SLOW_HANDSHAKE = 6.0
 # How long a refused stream waits for the renewal of its credentials before it reports an outage, in seconds.
 _STREAM_RENEWAL_TIMEOUT = 3.0
 _REFUSED_CREDENTIALS = ("UNAUTHENTICATED", "UNAVAILABLE")  # A refused TLS handshake is a permanent UNAVAILABLE.
-# An address's share is at least a third of the remaining time, however many addresses there are.
+# A call divides its remaining time among the addresses that it has not tried, but into at most this many shares.
 MAX_SHARES = 3
 
 
@@ -176,7 +177,10 @@ class Calls:
                 (failures if connection.endpoint in tried else discounted).append(failure)
 
     def call_without_threads(self, method: Method, request: Any) -> Any:
-        """Makes one attempt, also in an atexit handler, where Python 3.12 starts no threads. Raises grpc.RpcError."""
+        """Makes a single attempt on the calling thread. Raises grpc.RpcError.
+
+        Unlike :meth:`call`, this works in an atexit handler, where Python 3.12 cannot start threads.
+        """
         with self.connections.preferred() as connection:
             metadata = connection.prepare_call(method.needs_token)
             return _unary(connection, method)(request, timeout=self.timeout, metadata=metadata)
@@ -290,7 +294,8 @@ class Calls:
         so timeouts may be the only sign that the connection is broken.
         """
         connection.missed_deadlines += 1
-        # The wait grows with the outage, so that a client soon leaves a frozen gateway behind a load balancer.
+        # A new connection is kept for a third of the outage's duration so far. The client thus leaves a frozen gateway
+        # behind a load balancer quickly, but becomes more patient if the gateways are overloaded.
         grace_period = min(_HANDSHAKE_TIMEOUT, self._record_outage() / 3)
         is_new = not connection.has_responded and connection.age < grace_period
         is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES and not is_new

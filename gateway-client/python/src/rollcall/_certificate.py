@@ -26,9 +26,10 @@ class Certificate:
     """Whether the subject shows that an ephemeral join token enrolled the node."""
     public_key_info: bytes
     pem: str
-    """The certificate, encoded again as strict DER, which has only one reading.
+    """The certificate, encoded again from its parsed form.
 
-    Pass this text to a TLS library instead of the input, so that it uses exactly the certificate that was checked (E3).
+    Two parsers could read a malformed input differently. Pass this text to a TLS library instead of the input, so that
+    the library uses exactly the certificate that was checked (E3).
     """
 
 
@@ -66,6 +67,6 @@ def parse(der: bytes) -> Certificate:
 
 
 def _time(certificate: x509.Certificate, name: str) -> datetime:
-    """cryptography 42 added the attributes that end in ``_utc``, and deprecated the others."""
+    """Reads a time in any version of cryptography. Version 42 replaced ``name`` with ``name_utc``."""
     value: datetime = getattr(certificate, f"{name}_utc", None) or getattr(certificate, name)
     return value.replace(tzinfo=timezone.utc)

@@ -63,8 +63,9 @@ class GatewayClient:
 
     If the directory is enrolled (see :func:`enroll`), the client follows the gateways' addresses unless given targets,
     and a background thread renews the credentials until :meth:`close`. A call with expired credentials waits for their
-    renewal. A read-only directory is not renewed, but only reloaded. The constructor repairs a copied or damaged
-    directory, which blocks for about ``timeout``. It raises :class:`EnrollmentError` if the files remain unusable.
+    renewal. If the directory is read-only, the client only reloads it, and another process must renew it. The
+    constructor repairs a copied or damaged directory, which blocks for about ``timeout``. It raises
+    :class:`EnrollmentError` if the files remain unusable.
 
     A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has lost
     contact with etcd, the client moves to a gateway with fresher state. If there is none, results report their ``age``
@@ -227,10 +228,10 @@ class GatewayClient:
 
         ``run`` names the node's run, such as one repetition of an experiment, with 1 to 128 ASCII letters, digits or
         any of ``.,:=+-_/@``. The node joins only members of that run, and its views omit the nodes of other runs. While
-        another run is in progress, it waits (B10). A name requires ``when-empty``.
+        another run is in progress, it waits (B10). A named run requires the policy ``when-empty``.
 
-        The other arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged,
-        and ValueError if an ephemeral node (E6) or a named run has one.
+        The other arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged, and
+        ValueError if an epoch file is combined with an ephemeral node (E6) or a named run.
         """
         self._connections.require_own_process()
         if not isinstance(epoch_file, (EpochFile, type(None))):

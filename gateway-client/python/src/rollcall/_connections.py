@@ -157,8 +157,8 @@ class Connections:
         self._hosts = {target: _host(target) for target in targets}
         self._open: Dict[Endpoint, Connection] = {}
         self._preferred = 0
-        # The IP addresses of the preferred host name that have not failed yet. The last one is in use, because gRPC has
-        # most likely been waiting for the first. The list is empty unless the client has left gRPC's choice.
+        # The IP addresses of the preferred host name that have not failed yet. The list is empty until a timeout makes
+        # the client try them one by one. It starts with the last, because gRPC was most likely waiting for the first.
         self._alternatives: List[Endpoint] = []
         self._reported_stamp: Optional[object] = None
         self._failback_timer: Optional[threading.Timer] = None
@@ -253,7 +253,10 @@ class Connections:
         return connection._token is not self._token
 
     def follow(self, targets: Sequence[str]) -> None:
-        """Replaces the addresses. Keeps the preferred one if it is listed, because a new gateway may not run yet."""
+        """Replaces the gateway addresses with those that a renewal has announced.
+
+        The client stays at its current address if that is still listed, because a new gateway may not be running yet.
+        """
         with self._lock:
             preferred = self._targets[self._preferred]
             self._hosts = {target: self._hosts.get(target) or _host(target) for target in targets}
@@ -348,7 +351,10 @@ class Connections:
             connection.retire()
 
     def discard_unanswered(self) -> None:
-        """Closes the unused connections that have timed out and never responded. gRPC would keep connecting them."""
+        """Closes the connections that the client has left after a timeout, and that have never responded.
+
+        gRPC would otherwise keep trying to connect them.
+        """
         with self._lock:
             others = [each for each in self._open.values() if each.endpoint != self._preferred_endpoint()]
             left = [each for each in others if each.missed_deadlines and not each.has_responded]
@@ -360,8 +366,8 @@ class Connections:
     def move_watches_to(self, connection: Connection) -> None:
         """Moves all watches to a connection that has just served a call, if it is the preferred one.
 
-        A watch has no deadline, so it relies on the heartbeats and calls beside it to detect a frozen gateway. The
-        other connections stay open, because returning to a gateway that was only slow must not cost a handshake.
+        A watch has no deadline and cannot detect a frozen gateway itself, so it follows the client's heartbeats and
+        calls. The other connections stay open, so that the client can return to a slow gateway without a new handshake.
         """
         with self._lock:
             if self._open.get(self._preferred_endpoint()) is not connection:
@@ -426,7 +432,8 @@ class Connections:
                     self._preferred, self._alternatives = 0, []
             else:
                 if self._preferred != 0:
-                    # The connection may be dead, and grpcio sends no pings between the checks that would reveal it.
+                    # Use a new connection for the next check. This one may be dead, and grpcio would not notice,
+                    # because it sends no pings on an idle connection.
                     previous = self._open.pop(primary.endpoint, None)
                 self._schedule_failback()
         if previous is not None:

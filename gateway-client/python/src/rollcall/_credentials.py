@@ -113,7 +113,11 @@ class NodeCredentials:
         return base if (self.certificate, self.key, self.token) == standard and is_enrolled(base) else None
 
     def _resolved(self) -> "NodeCredentials":
-        """Returns paths that a renewal does not change, which keeps a bound token with its certificate."""
+        """Returns the paths of the certificate and the token within the latest ``issued-…`` directory, if enrolled.
+
+        A renewal between two reads then cannot pair the old certificate with the new token, which is bound to the new
+        one.
+        """
         base = self._enrolled_directory()
         issued = base and current_issue(base)
         return replace(self, certificate=issued / "cert.pem", token=issued / "token.jwt") if issued else self

@@ -9,13 +9,15 @@ from typing import Optional
 
 from . import _arguments
 
-# These are the gateway's fixed limits. The client checks them too, because no caller waits for the reply to an update.
+# These are the gateway's fixed limits. The client checks them too, so that an invalid update raises an exception. The
+# update itself is sent in the background, where the caller would not see the gateway's refusal.
 _MAX_ENTRIES = 64
 _MAX_NAME_LENGTH = 128
 _MAX_VALUE_LENGTH = 1024
 _MAX_MESSAGE_LENGTH = 200
 _MAX_METADATA_BYTES = 16 << 10
-# Unassigned code points are left to the gateway, whose version of Unicode may be newer.
+# The Unicode categories that the gateway refuses. It also refuses unassigned code points, but the client does not check
+# those, because the gateway's version of Unicode may be newer.
 _UNPRINTABLE_CATEGORIES = {"Cc", "Cf", "Co", "Zl", "Zp"}
 _HOST_NAME = re.compile(r"(?=[A-Za-z0-9].{0,252}\Z)[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
 _NUMERIC_HOST = re.compile(r"(.*\.)?([0-9]+|0[xX][0-9A-Fa-f]+)\.?")  # Resolvers treat it as IPv4 (RFC 3696 §2).
@@ -63,7 +65,7 @@ class NodeDescription:
         # A string is itself a sequence of strings, so it would be split into letters.
         if isinstance(capabilities, (str, bytes)):
             raise TypeError(f"capabilities: {capabilities!r} (expected: a list, such as [{capabilities!r}])")
-        # A mapping would lose its values.
+        # Iterating over a mapping would silently drop its values.
         if isinstance(capabilities, Mapping) or not isinstance(capabilities, Iterable):
             raise _arguments.wrong_type("capabilities", capabilities, "a list of str")
         if not (metadata is None or isinstance(metadata, Mapping)):

@@ -93,7 +93,7 @@ class Details:
             self._accepted, self._is_in_doubt = sent, False
 
     def has_alternative_after(self, error: GatewayError) -> bool:
-        """Returns whether the error applies only to details that the next attempt will not send."""
+        """Returns whether the gateway refused details that have since been replaced, so that a retry may succeed."""
         return refuses_details(error) and self.latest != self._attempted
 
 

@@ -65,7 +65,10 @@ class EnrolledDirectory:
         return issued
 
     def gateway_ca(self) -> Path:
-        """Prefers the file that connections use, which an operator may have replaced. Raises CredentialsError."""
+        """Returns the file with the gateway's CAs. Raises CredentialsError.
+
+        It prefers the top-level ``ca.pem``, which connections use and an operator may have replaced.
+        """
         file = first_readable((each / "ca.pem" for each in (self.path, *sources(self.path))), read_ca_certificates)
         if file is None:
             raise self._lost("ca.pem")
@@ -74,8 +77,8 @@ class EnrolledDirectory:
     def signing_key(self) -> NodeKey:
         """Returns the key for a request. Raises CredentialsError.
 
-        The directory determines where a request goes, and which file it includes as a pod's token, so root never sends
-        one for another user's directory.
+        The directory's files determine where the request goes, and which file is sent as a pod's token. Their owner
+        could therefore make root send any file anywhere, so root is refused another user's directory.
         """
         with self._writing():
             if not _root_guard.check(self.key):
@@ -124,14 +127,17 @@ class EnrolledDirectory:
         return link_target(self.path / name) == f"current/{name}"
 
     def _check_owner(self) -> None:
-        """Checks each file that controls a renewal, because a volume that a pod's containers share belongs to root."""
+        """Raises PermissionError if this process runs as root, and another user controls the directory.
+
+        Checking only the directory is not enough: a pod's shared volume belongs to root, but its files to the sidecar.
+        """
         _root_guard.check(self.key)
         for source in sources(self.path):
             _root_guard.check(source / ENROLLMENT_STATE)
             _root_guard.check(source / "ca.pem")
 
     def is_writable(self) -> bool:
-        """Root treats another user's directory as read-only, and leaves its renewal to that user."""
+        """Returns whether this process may renew the directory. Root treats another user's directory as read-only."""
         try:
             self._check_owner()
         except PermissionError:
@@ -188,7 +194,8 @@ class EnrolledDirectory:
             sync_directory(self.path)
 
     def _replace(self, name: str, link: Path) -> None:
-        # A rename cannot replace a directory, which a copy may have here. rmtree leaves files and links in place.
+        # If the credentials were copied without their links, this name may be a directory, which a rename cannot
+        # replace. rmtree deletes only a directory, and fails harmlessly on a file or a link.
         shutil.rmtree(self.path / name, ignore_errors=True)
         os.replace(link, self.path / name)
 

@@ -26,14 +26,17 @@ from ._join_token import JoinToken
 _log = logging.getLogger("rollcall")
 MAX_REQUEST_TIMEOUT = 10.0
 _MAX_BACKOFF = 5.0
-# Behind a load balancer, a retry can reach another gateway. More attempts would delay a start while all are down.
+# How often to try to verify an enrolled directory. A retry helps because a load balancer may send it to another
+# gateway, but each one delays the node's start while all gateways are down.
 _MAX_VERIFY_ATTEMPTS = 3
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
-# The refusals after which the join token is tried. A renewal receives them only from a verified gateway.
+# If a renewal is refused with one of these reasons, the directory enrolls again with the join token. An impostor cannot
+# cause that, because a renewal is sent only to a verified gateway.
 _NEEDS_TOKEN = ("not_enrolled", "key_expired")
 # The failures that concern one address, so that another address may succeed.
 _ADDRESS_FAULTS = ("unreachable", "wrong_port", "untrusted_server", "wrong_host_name", "invalid_reply")
-# The gateway's own advice for these refusals is meant for a directory that has been enrolled before.
+# Why a request for a specific node ID was refused. These texts replace the gateway's own advice, which is meant for a
+# directory that has been enrolled before.
 _REFUSED_IDS = {"key_in_use": "the join token does not permit that ID", "identity_in_use": "another key has that ID"}
 
 
@@ -48,11 +51,13 @@ def enroll(
 ) -> NodeCredentials:
     """Enrolls this node into a directory, and returns credentials that a :class:`GatewayClient` renews automatically.
 
-    An application can pass a token at every start. An enrolled directory uses it only if a gateway responds that the
-    key is unknown or has expired, and then keeps its key and its identity. The gateway refuses that if either was
-    revoked, or the key was replaced. If another key has the identity, the token must be for that identity alone.
-    While the gateways are down, an enrolled directory is used with a warning.
-    Credentials from a gateway with another CA, as after a reinstallation, are replaced only if ``replace`` is true.
+    An application can pass the same token at every start. Once the directory is enrolled, the token is used again only
+    if the gateway no longer knows the node's key, or the key has expired. The node keeps its key and its identity in
+    that case. The gateway refuses this new enrollment if the key or the identity was revoked, or if the key was
+    replaced. If another key holds the identity by now, the token must have been created for exactly that identity.
+
+    While the gateways are down, an enrolled directory is used with a warning. Credentials from a gateway with another
+    CA, as after a reinstallation, are replaced only if ``replace`` is true.
 
     ``machine_name`` defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
@@ -123,7 +128,8 @@ def require_gateway(token: JoinToken, timeout: float) -> None:
 def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> NodeCredentials:
     """Like :func:`enroll`, but an ephemeral directory whose id has passed to another machine gets a new key and id.
 
-    No administrator can replace an ephemeral key, so this readmits no machine that was meant to be locked out.
+    Starting over with a new key is safe only for an ephemeral node. An administrator can lock out any other node by
+    replacing its key, but cannot replace an ephemeral node's key.
     """
     files = EnrolledDirectory(directory)
     try:
@@ -148,7 +154,8 @@ def _needs_token(
     """Returns whether an enrolled directory must enroll again. Raises if it can neither renew nor use the token."""
     state = EnrollmentState.read(issued)
     enrolled = f"{directory.path} is enrolled as {state.identity} of namespace {state.namespace}"
-    # A directory keeps its key, and another namespace would not know that the key was revoked.
+    # A directory keeps its key, so it must not move to another namespace. That namespace would accept the key even if
+    # this one has revoked it.
     if state.namespace != token.namespace:
         raise EnrollmentError(
             f"{enrolled}, but the join token is for {token.namespace}; choose an empty directory", "directory_in_use"
@@ -179,7 +186,7 @@ def _needs_token(
 
 
 def _verify(directory: EnrolledDirectory, state: EnrollmentState, fallbacks: Sequence[str], timeout: float) -> Issued:
-    """Requests a renewal. The retries end within the time that one silent address would take."""
+    """Requests a renewal, and retries it for at most as long as one unresponsive address could take."""
     give_up_at = time.monotonic() + min(timeout, MAX_REQUEST_TIMEOUT)
     failures = 0
     while True:
@@ -198,7 +205,11 @@ def _verify(directory: EnrolledDirectory, state: EnrollmentState, fallbacks: Seq
 def _is_for_another_gateway(
     token: JoinToken, directory: EnrolledDirectory, state: EnrollmentState, replace: bool, timeout: float
 ) -> bool:
-    """An unknown pin is not enough, because an old token that pins a retired CA must not prevent a restart."""
+    """Returns whether the token is for another gateway than the directory, as after a reinstallation.
+
+    It is not enough that the token pins an unknown CA, because an old token may pin a CA that has since been retired,
+    and must not prevent a restart. The token's addresses must also lead to a gateway that has the pinned CA.
+    """
     is_own_token = token.id is not None and token.id == state.join_token_id
     if is_own_token or pinned_ca(read_certificates(directory.gateway_ca()), token.pin):
         return False
@@ -217,7 +228,10 @@ def _share(timeout: float, addresses: Collection[str]) -> float:
 def _use_token(
     directory: EnrolledDirectory, state: EnrollmentState, token: JoinToken, name: str, timeout: float
 ) -> None:
-    """The key never changes, so one rename replaces old credentials, and a request can be repeated after a crash."""
+    """Enrolls with the join token, and retries until the timeout.
+
+    An existing key is kept, so a single rename replaces old credentials, and the request can be repeated after a crash.
+    """
     directory.prepare(_node_key.generate_key)
     give_up_at = time.monotonic() + timeout
     failures = 0
@@ -248,7 +262,10 @@ def renew(directory: EnrolledDirectory, state: EnrollmentState, timeout: float, 
 
 
 def with_renewal_addresses(state: EnrollmentState, given: Sequence[str], targets: Sequence[str]) -> EnrollmentState:
-    """Adds the hosts of a client's explicit targets, because the stored addresses may no longer exist."""
+    """Returns the state with the enrollment ports to try.
+
+    These include the hosts of a client's explicit targets, in case the stored addresses no longer exist.
+    """
     port = address(state.enroll_addresses[0])[1]
     addresses = {*(given or state.enroll_addresses), *(join_address(address(each)[0], port) for each in targets)}
     return dataclasses.replace(state, enroll_addresses=tuple(addresses))
@@ -286,15 +303,15 @@ def _request(
     ``token`` is None for a renewal. The addresses are tried in random order, which spreads the load, and then
     the ``fallbacks``.
 
-    ``pinned_cas`` keeps each address's CA, so that a retry opens one connection. With two connections per attempt, a
-    round-robin load balancer would send every request to the same one of two gateways. The addresses do not share a
-    download, because the pin covers only the key, and one server could alter the rest of the certificate.
+    ``pinned_cas`` caches the CA that was downloaded from each address. If every attempt opened two connections, a
+    round-robin load balancer with two gateways would send every request to the same gateway. Each address gets its own
+    download, because the token pins only the CA's key, and a server could alter the rest of the certificate.
     """
     pinned_cas = {} if pinned_cas is None else pinned_cas
     key = directory.signing_key()
     proof, secret = _proof(state, token)
     if token is None:
-        proof["installed_version"] = state.version  # The reply counts as installed only once a check has reported it.
+        proof["installed_version"] = state.version  # The gateway must not assume that its reply gets installed.
     elif _NAME.fullmatch(name):  # An unusual host name must not prevent the enrollment.
         proof["name"] = name
     failures: List[EnrollmentError] = []
@@ -317,7 +334,8 @@ def _request(
             failures.append(e)
     failure = _combine(failures)
     if token is not None and failure.reason == "untrusted_server":
-        # A token pins the CA that the gateway had when it was created. The token for pods is kept for years.
+        # A token pins the CA that the gateway had when the token was created, so it stops working after a rotation.
+        # That mainly affects the token for pods, which is kept for years.
         command = "join-token create" if token.secret else "namespace show"
         failure = EnrollmentError(
             "the join token cannot verify the gateway. If the gateway's CA has been rotated, use the new token from"
@@ -343,7 +361,10 @@ def _request(
 
 
 def _combine(failures: List[EnrollmentError]) -> EnrollmentError:
-    """The result is transient if any address may recover, and prefers the reason of a gateway that has responded."""
+    """Merges the failures at several addresses into one error.
+
+    The error is transient if any address may recover. Its reason comes from a gateway that responded, if there is one.
+    """
     if len(failures) == 1:
         return failures[0]
     best = max(failures, key=lambda e: (e.is_transient, e.reason not in _ADDRESS_FAULTS, str(e)))

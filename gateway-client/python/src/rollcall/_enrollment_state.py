@@ -15,7 +15,7 @@ ENROLLMENT_STATE = "enrollment.json"
 
 
 class _UnknownFieldError(CredentialsError):
-    """Is not repaired like other damage, because the renewal would drop the field."""
+    """The state has a field that another release may have written. It is not repaired, which would drop the field."""
 
 
 @dataclass(frozen=True)
@@ -59,7 +59,10 @@ class EnrollmentState:
 
 
 def is_enrolled(directory: Path) -> bool:
-    """Is also true if the state is damaged or only its link remains, so that the node is not taken for a new one."""
+    """Returns whether the directory has been enrolled.
+
+    That includes one whose state is damaged or a dangling link, so that its node is not mistaken for a new one.
+    """
     return os.path.lexists(directory / ENROLLMENT_STATE) or current_issue(directory) is not None
 
 
@@ -74,7 +77,7 @@ def sources(directory: Path) -> Iterator[Path]:
     yield directory
     with contextlib.suppress(OSError):  # Reading a file in the directory reports the cause.
         yield from sorted(directory.glob("issued-*"), reverse=True)
-    yield directory / "current"  # Unless it is a link, a repair by another process may be deleting it.
+    yield directory / "current"  # Last, because a concurrent repair deletes it if it is a real directory.
 
 
 def current_target(directory: Path) -> Path:

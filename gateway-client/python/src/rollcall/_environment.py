@@ -11,12 +11,12 @@ from ._errors import CredentialsError
 
 
 def join_token() -> str:
-    """Returns an empty string if there is none."""
+    """Returns the value of ROLLCALL_JOIN_TOKEN, or an empty string."""
     return os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip()
 
 
 def directory() -> Path:
-    """Raises CredentialsError if there is none."""
+    """Returns the directory in ROLLCALL_CREDENTIALS. Raises CredentialsError if the variable is not set."""
     value = os.environ.get("ROLLCALL_CREDENTIALS", "").strip()
     if not value:
         raise CredentialsError(

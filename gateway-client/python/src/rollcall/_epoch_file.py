@@ -43,7 +43,7 @@ class EpochFile:
         return content is not None and content.state == "ready"
 
     def delete(self) -> None:
-        """Makes the node a new node. Call this method only after the storage itself has been deleted."""
+        """Deletes the file, so that the node counts as new. Call this only after deleting the storage itself."""
         try:
             self.path.unlink()
         except FileNotFoundError:

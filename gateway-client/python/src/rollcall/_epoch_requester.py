@@ -18,14 +18,14 @@ from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 _MIN_PAUSE = 2.0
-_PAUSE_PER_NODE = 0.05  # Limits the repeated requests of a whole namespace to a tenth of its default write rate.
+_PAUSE_PER_NODE = 0.05  # All waiting nodes together then use a tenth of the namespace's default write rate.
 _PROBE_TIMEOUT = 2.0  # Allows for one lost SYN, which is sent again after a second (RFC 6298 §2.1).
 _MAX_CONCURRENT_PROBES = 64
 LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 
 
 class _Wait(NamedTuple):
-    """The facts whose change makes a request due immediately."""
+    """The situation in which the node waits. If any part of it changes, a new request is sent immediately."""
 
     incarnation: int
     has_live_member: bool
@@ -118,7 +118,8 @@ class EpochRequester:
                 )
             if running or wait != self._wait:
                 return response
-        # A long outage involves thousands of probes, so one brief network fault must not end the epoch.
+        # Report the members as gone only after their probes have failed for a whole node timeout. A long outage
+        # involves thousands of probes, and one brief network fault must not end the epoch.
         response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000)
         return response if response.time_left_ms > 0 else self._send(wait, response.probe_id)
 
@@ -134,7 +135,10 @@ class EpochRequester:
 
 
 def is_running(member: pb.ProbeTarget) -> bool:
-    """Raises OSError if no socket can be created, which proves nothing about the member."""
+    """Returns whether the member accepts a TCP connection.
+
+    Raises OSError if this process cannot create a socket, because that says nothing about the member.
+    """
     try:
         with socket.create_connection((member.host, member.port), _PROBE_TIMEOUT):
             return True

@@ -118,17 +118,20 @@ class EpochEndedError(Exception):
 
 
 def _printable(message: str) -> str:
-    """A message can quote an untrusted server, such as the name of its CA, and is likely to reach a terminal."""
+    """Escapes control characters, because a message can quote an untrusted server and may reach a terminal."""
     return "".join(c if c.isprintable() else ascii(c)[1:-1] for c in message)
 
 
 def clock_error(message: str) -> EnrollmentError:
-    """A wrong clock is transient, because a machine often sets its clock only after its services have started."""
+    """Returns the error for a wrong clock. It is transient, because a machine may not have set its clock yet."""
     return EnrollmentError(message, CLOCK_SKEW, is_transient=True)
 
 
 def cause_of(error: Optional[Exception]) -> str:
-    """Returns the same text for each repetition of a failure. The message of a clock error changes with the time."""
+    """Returns a key by which a repeated failure is recognized.
+
+    That is the message, except for a clock error, whose message contains the time.
+    """
     return CLOCK_SKEW if getattr(error, "reason", None) == CLOCK_SKEW else str(error)
 
 
@@ -140,7 +143,7 @@ def combine_failures(failures: List[GatewayError]) -> GatewayError:
     """
     if len(failures) == 1:
         return failures[0]
-    revoked = next((e for e in failures if e.reason == REVOKED), None)  # It applies to the unreachable gateways too.
+    revoked = next((e for e in failures if e.reason == REVOKED), None)  # A revocation holds at every gateway.
     best = revoked or max(
         reversed(failures), key=lambda e: (e.is_transient, e.retry_after or 0.0, e.code == "DEADLINE_EXCEEDED")
     )

@@ -7,8 +7,8 @@ from ._backoff import jitter
 from ._model import Revision, age_of
 from .v1 import gateway_pb2 as pb
 
-# Gateways that lose etcd together report slightly different ages. Such a difference must not attract all clients to one
-# gateway.
+# At the same revision, a gateway counts as fresher only if its state is younger by this many seconds. Gateways that
+# lose etcd together report slightly different ages, which must not attract all clients to one of them.
 _MIN_AGE_DIFFERENCE = 5.0
 _MIN_SEARCH_INTERVAL = 1.0
 _MAX_SEARCH_INTERVAL = 30.0
@@ -17,8 +17,9 @@ _MAX_SEARCH_INTERVAL = 30.0
 class ReadPosition:
     """The highest revision that a client has seen in any reply. Thread-safe.
 
-    A different branch does not reset the position, because every takeover starts a new branch, and a lagging gateway
-    still replies from the previous one. Only a gateway can determine that a branch was lost in a restore.
+    A reply with a lower revision does not reset the position, even if it is from another branch. That need not mean a
+    restored backup: every change of the namespace's owner starts a new branch, and a lagging gateway still replies from
+    the previous one. Only a gateway can distinguish the two cases.
     """
 
     def __init__(self) -> None:
@@ -34,7 +35,7 @@ class ReadPosition:
             return previous
 
     def rewind(self, lost: Revision, revision: Revision) -> None:
-        """Moves back to a revision of a restored registry, unless the position has changed since it was ``lost``."""
+        """Moves the position back to ``revision`` after a restore, but only if it still equals ``lost``."""
         with self._lock:
             if self.highest == lost:
                 self.highest = revision
@@ -70,7 +71,10 @@ class GatewayState(NamedTuple):
         return self.age == 0
 
     def is_fresher_than(self, stale: "GatewayState") -> bool:
-        """The revision takes precedence, because a gateway that has only just lost etcd reports no age yet."""
+        """Returns whether a client should leave the gateway with ``stale`` for the one with this state.
+
+        The revisions are compared first, because a gateway that has only just lost etcd still reports an age of zero.
+        """
         if self.revision.registry_id != stale.revision.registry_id:
             return self.is_current
         if self.revision.number != stale.revision.number:

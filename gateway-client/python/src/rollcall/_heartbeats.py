@@ -156,7 +156,8 @@ class HeartbeatSender:
             try:
                 self._call(request, timeout)
             except (GatewayError, CredentialsError) as e:
-                # The stream remains usable for as long as its own token is valid.
+                # A refusal of this extra heartbeat is not fatal, because the stream works for as long as the token with
+                # which it was opened is valid.
                 if isinstance(e, GatewayError) and e.code == "RESOURCE_EXHAUSTED":
                     self._previous_token = presented  # The next heartbeat presents the token again.
                 elif isinstance(e, GatewayError) and e.code != "UNAUTHENTICATED":

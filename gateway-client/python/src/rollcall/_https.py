@@ -136,7 +136,8 @@ def _connect(target: str, deadline: Deadline) -> socket.socket:
         try:
             return _connect_to_ip(family, ip, share)
         except OSError as e:
-            # A machine without IPv6 tries the IPv6 addresses last. Their errors must not hide the actual cause.
+            # Keep the earlier error if this one only means that the machine has no IPv6. Such a machine tries the IPv6
+            # addresses last, so their errors would hide the actual cause.
             if failure is None or e.errno not in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.ENETUNREACH):
                 failure = e
             if not entries:

@@ -13,7 +13,8 @@ from ._errors import CredentialsError, EnrollmentError, clock_error
 from ._files import read_file
 from ._hosts import address_list
 
-# If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
+# If this machine's clock is ahead, the credentials seem to expire sooner than the gateway assumes. They are therefore
+# renewed after at most this share of the time that remains on this clock.
 _MAX_SHARE_BEFORE_RENEWAL = 0.75
 
 
@@ -45,7 +46,8 @@ class Issued:
             if not all(text.isascii() for text in files.values()):
                 raise ValueError("a certificate is not in PEM format")
             latest = _MAX_SHARE_BEFORE_RENEWAL * (leaf.not_after.timestamp() - now)
-            # If the announced addresses are mistyped, only the address that has just worked leads to their correction.
+            # Also keep the address that has just worked. If an administrator has mistyped the announced addresses, the
+            # node could not otherwise fetch the corrected ones.
             addresses = dict.fromkeys([*address_list(reply["enroll_addresses"]), target])
             state = replace(
                 previous,
@@ -56,7 +58,7 @@ class Issued:
                 renew_at=round(now + max(1, min(reply["renew_after"], latest))),
             )
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError, CredentialsError):
-            # The cause could quote the token in the reply.
+            # Drop the original exception, because its message could quote the token in the reply.
             raise EnrollmentError(f"gateway {target} sent malformed credentials", "invalid_reply") from None
         if previous.identity not in ("", state.identity):
             raise EnrollmentError(
@@ -73,7 +75,8 @@ class Issued:
         return (
             not leaf.not_before.timestamp() <= time.time() < min(state.renew_at, leaf.not_after.timestamp())
             or (state.version, state.kubernetes_token_file) != (self.state.version, self.state.kubernetes_token_file)
-            # If the reply to a new enrollment was lost, these can differ although the version is the same.
+            # If the reply to a new enrollment was lost, the version can be unchanged although the node has become
+            # ephemeral or the namespace was recreated with another CA.
             or leaf.is_ephemeral != certificates(self.files["cert.pem"])[0].is_ephemeral
             or read_file(issued / "bundle.pem") != self.files["bundle.pem"].encode()
         )

@@ -12,7 +12,7 @@ def keepalive_options(interval: int, timeout: int, overrides: Sequence[Tuple[str
         "grpc.http2.max_pings_without_data": 0,
         **dict(overrides),
     }
-    # grpcio 1.83 applies the keepalive timeout only to TCP's acknowledgments, which also arrive from a proxy or from
-    # the kernel of a frozen process.
+    # Set the timeout for the ping's reply too. grpcio 1.83 applies the keepalive timeout only to TCP's acknowledgments,
+    # which keep arriving from a proxy or from the kernel of a frozen process.
     options.setdefault("grpc.http2.ping_timeout_ms", options["grpc.keepalive_timeout_ms"])
     return options

@@ -86,7 +86,8 @@ class ClusterMember:
         )
         self._loop = SessionLoop(calls, node_id, description, listener, self._on_session_event, self._on_session_end)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
-        # A request for the next epoch is pointless while another run has ready members, which self.view omits.
+        # The requester gets the view with the nodes of all runs. While another run has ready members, which self.view
+        # omits, it is pointless to request the next epoch.
         self._requester = EpochRequester(calls, self._loop, lambda: self._stream.unfiltered_view)
         self._lock = threading.Lock()  # Guards the fields below.
         self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
@@ -194,7 +195,7 @@ class ClusterMember:
         if self.state.is_terminal:
             return True
         registration = self._loop.latest
-        # A registration in a lower epoch means that the gateway has lost its data.
+        # Any other epoch ends the start, even a lower one, which means that the gateway has lost its data.
         is_other_epoch = registration is not None and registration.revision.epoch != start.epoch
         return not self._has_been_ready and (is_other_epoch or self._reports.is_refused(start))
 
@@ -210,7 +211,7 @@ class ClusterMember:
         self._wakeups.run(self._report_ready(start, timeout))
 
     def set_ready(self, is_ready: bool, *, reason: Optional[str] = None) -> None:
-        """Takes back this node's ready report, or renews it (B9). Never blocks; the value is sent in the background.
+        """Marks this member as unready, or as ready again (B9). Never blocks; the value is sent in the background.
 
         An unready node remains a member of its epoch, and its epoch file does not change. It cannot be the leader, and
         is not offered to joining nodes, xDS clients or Prometheus. Raises ValueError if the node has never been ready.
@@ -230,8 +231,8 @@ class ClusterMember:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
 
         The latest report is sent once this node is ready, and again after each registration or if an operator clears
-        the leader. A report without a term is
-        also repeated every heartbeat interval, so that the gateway can detect a split (L5).
+        the leader. A report without a term is also repeated every heartbeat interval, so that the gateway can detect a
+        split (L5).
         """
         self._connections.require_own_process()
         self._reports.report_leader(_arguments.node_id("leader_id", leader_id), _arguments.term(term))
@@ -257,8 +258,9 @@ class ClusterMember:
     def retire(self) -> None:
         """Like :meth:`close`, but reports that the member leaves permanently.
 
-        After ``close``, a member with an epoch file keeps its cluster degraded or down until it returns (H1). If the
-        session has already ended, or the gateway is unreachable, an operator must retire the member instead.
+        A member with an epoch file that is merely closed is expected to return, and its cluster is degraded or down
+        until then (H1). If the session has already ended, or the gateway is unreachable, the report is not delivered,
+        and an operator must retire the member.
         """
         self._loop.is_retiring = True
         self.close()
@@ -266,8 +268,8 @@ class ClusterMember:
     def fail(self, error: Optional[BaseException]) -> None:
         """Like :meth:`close`, but the node stays listed as failed, so that its cluster is degraded or down (H2).
 
-        Only the name of the exception's type is sent, because every node of the namespace can read it. As with
-        ``close``, stop the node's server first, because a new cluster may start once all members have left (B4).
+        Every node of the namespace can read the report, so it contains the exception's type but not its message. As
+        with ``close``, stop the node's server first, because a new cluster may start once all members have left (B4).
 
         These values report an orderly stop instead: None, KeyboardInterrupt, a cancellation, and SystemExit with the
         code None, 0, 130 or 143.
@@ -350,7 +352,7 @@ class ClusterMember:
         self._on_change()
 
     def _on_change(self) -> None:
-        """Called whenever the session or the view has changed, because either may be the first to do so."""
+        """Called after each change of the session or the view, because either can be the first to show an event."""
         registration, view = self._loop.latest, self.view
         if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
@@ -369,7 +371,8 @@ class ClusterMember:
         is_bootstrapping = content.state == "bootstrapping"
         self._stored = ClusterStart(content.epoch, is_bootstrapping, is_restart=True, members=())
         self._has_been_ready = content.state == "ready"
-        # An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
+        # A gateway that has lost its state takes over the epoch that a member reports (B7). Report none during a
+        # bootstrap, because the cluster does not exist until the gateway has confirmed it.
         if not is_bootstrapping:
             self._loop.member_of_epoch = content.epoch
 
@@ -383,7 +386,8 @@ class ClusterMember:
         if registration is None or self.state is SessionState.REJOINING:
             return None
         start = find_start(registration, self.view, self._has_been_ready)
-        # The gateway can refuse a ready report before the session or the watch has noticed the new epoch.
+        # Skip a start whose ready report was refused because its epoch has ended. That refusal can arrive before the
+        # session or the watch has noticed the new epoch.
         return None if start is None or self._reports.is_refused(start) else start
 
     def _describe_wait(self) -> str:
@@ -412,7 +416,7 @@ class ClusterMember:
             if waited >= limit:
                 raise TimeoutError(f"node {self.node_id} is still waiting for {missing()}")
             if waited >= next_log:
-                # Python prints no lower level unless the program configures logging.
+                # This is a warning because Python prints no lower level unless the program configures logging.
                 _log.warning("Node %s is waiting for %s", self.node_id, missing())
                 next_log = 2 * waited
             yield min(limit, next_log) - waited

@@ -38,7 +38,10 @@ class _Leader(NamedTuple):
     is_withdrawn: bool = False
 
     def is_undone_in(self, view: ClusterView, own_id: int) -> bool:
-        """Returns whether an operator (L1) or a delayed request of this node has undone the report."""
+        """Returns whether the view lacks the effect of this report.
+
+        An operator may have cleared the leader (L1), or an older request of this node may have arrived late.
+        """
         term = self.term or 0
         if self.is_withdrawn:
             return view.leader_id == own_id and view.term <= term
@@ -60,8 +63,8 @@ class MemberReports:
         self._lock = threading.Lock()  # Never held during a call.
         self._ready: Optional[ReadyReport] = None
         self._leader: Optional[_Leader] = None
-        # The registration in which the leader report needs no repetition. The gateway forgets the leader when its
-        # session ends (L3), so the report is due again after the next registration.
+        # The registration during which the leader report was settled, so that it need not be repeated. After a new
+        # registration, it is due again, because the gateway forgets the leader when the leader's session ends (L3).
         self._settled_in: Optional[Registration] = None
         self._answered_at = 0  # The revision in the reply that settled the leader report.
         self._undone_at = 0  # The revision of the latest view that has contradicted that report since it was sent.
@@ -88,7 +91,7 @@ class MemberReports:
                 self._repeat_ready()
 
     def _repeat_ready(self) -> None:
-        """The first report of a node is never replaced, because a caller waits for its result."""
+        """Sends the ready report again, unless the first one is still pending and a caller waits for its result."""
         if self._ready is not None and (self._ready.has_been_ready or self._ready.is_acknowledged):
             self._ready, self._settled_in = ReadyReport(self._ready.start, True), None
             self.send_soon()
@@ -98,7 +101,8 @@ class MemberReports:
         report = self._ready
         if report is None or report.refusal is None or report.refused_in is None:
             return False
-        # A copy of the registration with a new heartbeat interval keeps the same revision object.
+        # The refusal no longer applies after a new registration. Compare the revision objects, because the registration
+        # itself is also replaced, with a copy, when the heartbeat interval changes.
         if report.refused_in.revision is not self._loop.registration.revision:
             return False
         return report.refusal.reason == "EPOCH_ENDED" and is_same_cluster(report.start, start)
@@ -216,5 +220,8 @@ class MemberReports:
 
 
 def is_same_cluster(first: ClusterStart, second: ClusterStart) -> bool:
-    """The epoch does not suffice, because a bootstrap grant can become void without a change of epoch (B7)."""
+    """Returns whether both starts concern the same cluster.
+
+    Equal epochs are not enough, because the gateway can cancel a bootstrap grant without changing the epoch (B7).
+    """
     return (first.epoch, first.is_bootstrap) == (second.epoch, second.is_bootstrap)

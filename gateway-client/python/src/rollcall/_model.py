@@ -56,8 +56,8 @@ class Node:
 
     ``incarnation`` identifies the node's current session, and ``epoch`` is the epoch in which that session registered.
     ``joining`` is true until the node reports ready; see :class:`ClusterMember`. ``leader_eligible`` is false for a
-    node that can neither bootstrap nor lead the cluster. ``unready`` is true if it has taken back its ready report.
-    ``client_version`` is the Rollcall version of the node's client, or None if it sent none. ``run`` is the name
+    node that can neither bootstrap nor lead the cluster. ``unready`` is true for a member that temporarily cannot
+    serve. ``client_version`` is the Rollcall version of the node's client, or None if it sent none. ``run`` is the name
     of the node's run, or None for the unnamed run.
     """
 
@@ -305,7 +305,8 @@ class ClusterStart:
     ``is_bootstrap`` then means that the node created the cluster, but stopped before its ready report was acknowledged.
 
     Otherwise, the node must create the cluster if ``is_bootstrap`` is true, or else join it through ``members``. These
-    are the other ready members, ordered by id. ``members`` is empty unless the node must join, and never empty then.
+    are the other ready members, ordered by id. A node that must join always gets at least one member, and any other
+    node gets none.
     """
 
     epoch: int

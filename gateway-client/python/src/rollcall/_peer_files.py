@@ -15,7 +15,7 @@ _PARTIAL_CHAIN = 0x80000  # Python 3.9 lacks the constant ssl.VERIFY_X509_PARTIA
 
 
 class Snapshot(NamedTuple):
-    """One version of the files. Each has its own contexts, because a context cannot forget a retired CA."""
+    """One version of the files. Each version gets new contexts, because a CA cannot be removed from an SSLContext."""
 
     material: TlsMaterial
     client: ssl.SSLContext
@@ -23,7 +23,10 @@ class Snapshot(NamedTuple):
 
 
 class PeerFiles:
-    """The constructor raises CredentialsError. Later, files that cannot be used only cause a warning. Thread-safe."""
+    """Supplies the latest usable version of the files. Thread-safe.
+
+    The constructor raises CredentialsError if they cannot be used. Later, unusable files only cause a warning.
+    """
 
     def __init__(self, credentials: NodeCredentials, identity: Identity, alpn: Tuple[str, ...] = ()) -> None:
         self.identity = identity

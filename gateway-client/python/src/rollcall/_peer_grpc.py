@@ -14,8 +14,8 @@ from ._credentials import TlsMaterial
 from ._keepalive import keepalive_options
 from ._peer_files import PeerFiles
 
-# All times are in seconds. A ping waits behind the data of a large message, and grpcio also closes a busy connection
-# after a network outage of this length, so the timeout is generous.
+# All times are in seconds. The ping timeout is long for two reasons: a ping can be queued behind a large message, and
+# grpcio closes even a busy connection after a network outage of this length.
 _PING_TIMEOUT = 20
 _CHANNEL_PING_INTERVAL = 10
 _SERVER_PING_INTERVAL = 30
@@ -31,7 +31,7 @@ def server_options(overrides: Sequence[Tuple[str, object]]) -> List[Tuple[str, o
     options: Dict[str, object] = {
         # By default, a server disconnects a client that pings more often than every five minutes during a quiet call.
         "grpc.http2.min_ping_interval_without_data_ms": _CHANNEL_PING_INTERVAL * 1000 // 2,
-        # Pings on an idle connection keep its flow in a NAT's table, and release the socket if the peer is gone.
+        # Pings on an idle connection keep a NAT from forgetting it, and release the socket if the peer is gone.
         "grpc.keepalive_permit_without_calls": 1,
         **keepalive_options(_SERVER_PING_INTERVAL, _PING_TIMEOUT, overrides),
     }
@@ -75,7 +75,8 @@ class PeerInterceptor(grpc.ServerInterceptor):
                 context.abort(grpc.StatusCode.UNIMPLEMENTED, "the method requires exactly one request message")
             return behavior(request, context, *rest)
 
-        # Declare each request as a stream, because grpcio would await and deserialize a unary one before the check.
+        # Declare each request as a stream. For a unary request, grpcio would receive and deserialize the message of an
+        # unauthorized caller before the check runs.
         is_stream = handler.response_streaming
         create = grpc.stream_stream_rpc_method_handler if is_stream else grpc.stream_unary_rpc_method_handler
         return create(checked, handler.request_deserializer, handler.response_serializer)
@@ -84,8 +85,9 @@ class PeerInterceptor(grpc.ServerInterceptor):
 class FailureDetector:
     """Decides from the outcomes of a channel's calls when to replace the channel. Not thread-safe.
 
-    If a NAT has forgotten the connection, missed deadlines are the only sign. They must continue for a while, because
-    a slow peer would otherwise receive a handshake per call, and none that takes longer than a deadline would complete.
+    If a NAT has forgotten the connection, missed deadlines are the only sign. One missed deadline is not enough,
+    though. The peer may just be slow, and reconnecting after each call would cost it a handshake per call. A handshake
+    that takes longer than the deadline would never complete.
     """
 
     def __init__(self) -> None:
@@ -109,8 +111,8 @@ class FailureDetector:
 class PeerChannel(grpc.Channel):
     """Starts each call on a channel that has the current credentials. Thread-safe.
 
-    A replaced channel is only dropped, and grpcio closes it when its last call releases it. Closing it explicitly could
-    deadlock, because the last call completes on the thread for which ``close`` waits.
+    This class does not close a channel that it has replaced; grpcio does so when the channel's last call releases it.
+    An explicit ``close`` after that call could deadlock, because it would run on the thread for which ``close`` waits.
     """
 
     def __init__(self, files: PeerFiles, target: str, options: Dict[str, object]) -> None:

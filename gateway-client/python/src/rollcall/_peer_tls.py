@@ -59,16 +59,18 @@ class PeerTls:
         """Returns a channel to the node at ``host:port``, which the caller must close. ``options`` are grpcio's.
 
         Calls fail with UNAVAILABLE if the server is not that node. After UNAVAILABLE, the next call connects without a
-        backoff. A call keeps the credentials with which it started, so give ``wait_for_ready`` a timeout.
+        backoff. A call keeps the credentials with which it started, so a call with ``wait_for_ready`` needs a timeout,
+        or it could keep trying with expired ones.
 
-        The channel reconnects when calls have only missed their deadlines for 5 s. During a call, it also sends a ping
-        every 10 s, which the server must permit. If the reply takes 20 s, the call fails with UNAVAILABLE.
+        The channel reconnects if all of its calls have missed their deadlines for 5 s. During a call, it also sends a
+        ping every 10 s, which the server must permit. If the reply takes 20 s, the call fails with UNAVAILABLE.
         """
         name = node_dns_name(self._files.identity.namespace, _arguments.node_id("node_id", node_id))
         target = canonical(_arguments.text("address", address), default_port=0)
         settings = {
             "grpc.max_reconnect_backoff_ms": 1000,
-            # The variables name the proxy that leads to the gateway, which usually refuses the ports of peers.
+            # Ignore https_proxy and similar variables. They name the proxy for the gateway, which usually refuses
+            # connections to the ports of peers.
             "grpc.enable_http_proxy": int("grpc.http_proxy" in dict(options)),
             **channel_options(options),
             "grpc.use_local_subchannel_pool": 1,  # A new channel must not inherit the backoff of a failed one.
@@ -121,7 +123,8 @@ def _certificate_of(peer: Any) -> Certificate:
         certificate = _parse(ssl.PEM_cert_to_DER_cert(properties["x509_pem_cert"][0].decode()))
     except (KeyError, ValueError) as e:
         raise _refusal("the peer has not presented a well-formed certificate") from e
-    # A grpcio server always offers session resumption, which skips the validation of the certificate.
+    # A resumed session skips the validation of the certificate, and a grpcio server always offers resumption, so check
+    # the expiry here.
     if properties.get("ssl_session_reused") != [b"false"] and datetime.now(timezone.utc) > certificate.not_after:
         raise _refusal("the peer has resumed a TLS session whose certificate has expired")
     return certificate

@@ -1,7 +1,7 @@
 """Lets torchrun agents check without the gateway whether another agent is still in a round. Needs no torch.
 
-An agent answers each connection to its registered address with its node id and its round. A connection to torch's store
-would prove less: the store outlives a round, and the kernel also accepts connections for a frozen process.
+An agent answers each connection to its registered address with its node id and its round. Merely connecting to torch's
+store would not prove that: the store outlives a round, and the kernel accepts connections even for a frozen process.
 """
 
 import contextlib
@@ -30,7 +30,10 @@ class Peer(NamedTuple):
     round: int
 
     def answers(self) -> bool:
-        """Raises OSError if no socket can be created, which proves nothing about the peer."""
+        """Returns whether the peer confirms that it is in the round.
+
+        Raises OSError if this process cannot create a socket, because that says nothing about the peer.
+        """
         expected = answer_of(self.node_id, self.round)
         try:
             with socket.create_connection((self.host, self.port), _PROBE_TIMEOUT) as connection:
@@ -78,9 +81,9 @@ class Responder:
 
 
 class Prober:
-    """Probes peers repeatedly on a background thread, which also calls both arguments.
+    """Probes peers repeatedly on a background thread, which also calls ``reaches_gateway`` and ``timeout``.
 
-    A peer that has answered counts as present for ``timeout()`` more seconds, so a short fault ends no round.
+    A peer that has answered counts as present for ``timeout()`` more seconds, so that a short fault ends no round.
     """
 
     def __init__(self, reaches_gateway: Callable[[], bool], timeout: Callable[[], float]) -> None:
@@ -115,7 +118,8 @@ class Prober:
             peers = self._peers
             try:
                 silent = self._silent(peers)
-                # This agent may have lost its own network, so silence must continue after the gateway has responded.
+                # The peers may seem silent because this agent has lost its own network. They count as gone only if the
+                # gateway responds, and they are still silent in a second probe after that.
                 gone = self._silent(silent) if silent and self._reaches_gateway() else frozenset()
             except (OSError, RuntimeError) as e:  # The process lacks sockets or threads.
                 gone = frozenset()

@@ -1,8 +1,8 @@
 """Selects the HTTP proxy for every connection to a gateway: calls, enrollment, renewal and diagnosis.
 
-The rules are those of grpcio 1.83, extended by curl's ``HTTPS_PROXY``, ``NO_PROXY`` and ``no_proxy=*``. A channel
-therefore receives this module's decision instead of making its own. Like curl, the module ignores ``HTTP_PROXY``,
-because a CGI server sets that variable from a request's header (RFC 3875 §4.1.18).
+The rules are those of grpcio 1.83, extended by curl's ``HTTPS_PROXY``, ``NO_PROXY`` and ``no_proxy=*``. A gRPC channel
+is given this module's choice, so that all connections take the same route. Like curl, the module ignores
+``HTTP_PROXY``, because a CGI server sets that variable from a request's header (RFC 3875 §4.1.18).
 """
 
 import base64

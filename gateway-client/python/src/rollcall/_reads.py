@@ -98,7 +98,8 @@ class Reads:
 def _freshest(candidates: List[Connection], stale: GatewayState, timeout: float) -> Optional[Connection]:
     """Returns the first candidate with current state, or else the freshest one. None if no candidate is fresher.
 
-    A health check would not do, because a gateway that has lost etcd serves reads but fails its health check.
+    This function calls GetLeader instead of the health check, because a gateway that has lost etcd serves reads but
+    fails its health check.
     """
     best, best_state = None, stale
     with contextlib.closing(Attempts(GET_LEADER, pb.GetLeaderRequest())) as checks:

@@ -160,8 +160,8 @@ class Rendezvous:
     def restart_reasons(self) -> int:
         """Returns the number of agents that have left the current round or could enlarge it. Never blocks.
 
-        A member that has expired and is silent may return, and its workers with it. So it counts only if enough agents
-        are available for a new round.
+        torchrun restarts the workers if the result is not 0. A member whose lease has expired and that answers no probe
+        may still return with its workers, so it counts only if there are enough agents for a new round without it.
 
         Raises ClosedError if the session has ended, because the agent then no longer holds the round.
         """
@@ -183,7 +183,8 @@ class Rendezvous:
             return 0
         self._silent_members = []
         if absent or len(active) < len(current.members):
-            # A member that has lost the gateway could not enter the next round, so new agents must wait for it.
+            # A member that still answers probes has only lost the gateway, and could not enter a new round. It
+            # therefore does not count, and waiting agents do not cause a restart until it returns.
             return len(absent) - len(cut_off)
         return min(self._job.max_agents - len(current.members), len(waiting))
 
@@ -195,8 +196,8 @@ class Rendezvous:
     def close(self, is_job_finished: bool = False, error: Optional[BaseException] = None) -> None:
         """Deregisters the agent, whose workers must have stopped. A finished job is announced to the other agents.
 
-        After an ``error``, the agent stays listed as failed, like one whose lease has expired. It therefore first
-        announces that it has left its round, so that the others neither probe it nor wait for its return.
+        After an ``error``, the agent stays listed as failed. The other agents could mistake that for an expired lease,
+        and would probe it and wait for its return. It therefore first announces that it has left its round.
         """
         phase = FINISHED if is_job_finished else FAILED if failure_of(error) else None
         if phase is not None and self._round is not None and not self._session.state.is_terminal:
@@ -237,9 +238,9 @@ class Rendezvous:
             self._peers.pop(before.id, None)  # The node was removed while it had a lease, so it has left.
 
     def _restore_leader(self, view: ClusterView) -> bool:
-        """The gateway clears the leader when its lease expires (L3), although the round may continue.
+        """Makes rank 0 report itself as the leader again. Returns False if the report must be retried.
 
-        Returns False if the report must be retried.
+        The gateway clears the leader when its lease expires (L3), although the round may continue.
         """
         current = self._round
         is_rank_0 = current is not None and (current.number, current.members[0]) == (view.term, self.node_id)
@@ -266,7 +267,8 @@ class Rendezvous:
         """Returns None if the round forms without this agent, or is abandoned before it starts."""
         self._last_call_ends, self._claimed_members, self._key = math.inf, (), secrets.token_hex(8)
         self._last_leader = None
-        # A spare agent adopts its job's latest round, so that the job keeps its turn if it loses all members.
+        # An agent that has never run takes over its job's latest round from the other agents. If all members are then
+        # lost, the job still has precedence over other jobs in the namespace.
         self._last_round = max(self._last_round, self._repeat(lambda view: last_round_of(view, self._job.id)))
         self._publish(AgentState(self._job.id, WAITING, number))
         announced = self._repeat(lambda view: self._find_round(view, number))
@@ -295,7 +297,7 @@ class Rendezvous:
         has_minimum = len(waiting) >= job.min_agents
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
-        # Probes of a dead host take seconds, so they continue while the other members leave the round.
+        # Probing a dead host takes seconds, so start now, while the other members are still leaving the round.
         cut_off = self._prober.remaining(expired_holders(view) + ([] if blocking else self._unlisted_rank_0(view)))
         if blocking:
             self._extend_deadline()
@@ -319,7 +321,10 @@ class Rendezvous:
         return _Pending(f"node {waiting[0]} to begin round {view.term + 1}")
 
     def _unlisted_rank_0(self, view: ClusterView) -> List[Peer]:
-        """Returns the current round's rank 0 if the view lacks it, as after an outage beyond ``failed-retention``."""
+        """Returns the current round's rank 0 as a peer to probe, if the gateway no longer lists it.
+
+        That happens if its lease expired longer ago than ``failed-retention``.
+        """
         reply = self._last_leader or self._client._reads.read(GET_LEADER, pb.GetLeaderRequest())
         self._last_leader = reply  # A term has only one winner (L2), so one read per round is enough.
         if not reply.HasField("elected") or reply.elected.node_id in view.all_nodes:
@@ -349,7 +354,7 @@ class Rendezvous:
 
     def _publish_once(self, state: AgentState) -> None:
         if state.phase == RUNNING:
-            # The lease may expire at any time after the update, so the agent must answer before it.
+            # Set the answer before publishing the state. From then on, the lease could expire, and others would probe.
             self._responder.answer = answer_of(self.node_id, state.round)
             self._last_round = state.round
         if state != self._published:

@@ -14,7 +14,7 @@ from ._errors import LOCKED_OUT, REVOKED, CredentialsError, EnrollmentError, Gat
 from ._renewal_schedule import RenewalSchedule
 
 _log = logging.getLogger("rollcall")
-# The thread polls, because neither a change of the wall clock nor a renewal by another process would wake it.
+# The thread polls, because it would otherwise notice neither a jump of the wall clock nor a renewal by another process.
 _POLL_INTERVAL = 1.0
 _MIN_REQUEST_TIMEOUT = 3.0
 
@@ -82,7 +82,8 @@ class Renewal:
             return GatewayError(message, refusal.code, is_transient=True)
         if failure is None:
             return refusal
-        # The node port refuses a certificate from a retired CA without checking whether it is also revoked.
+        # The renewal's failure can also prove a revocation. That matters if the certificate is from a retired CA,
+        # because the node port refuses it without checking whether it is revoked.
         is_revoked = isinstance(failure, EnrollmentError) and failure.reason in LOCKED_OUT
         return GatewayError(
             f"{refusal}; the renewal failed: {failure}",
@@ -107,7 +108,7 @@ class Renewal:
             except Exception as e:  # pylint: disable=broad-except
                 self._on_failure(e)
             with self._changed:
-                # With the jitter, one of the processes that share a directory usually renews before the others look.
+                # The wait is random, so that of several processes that share a directory, usually only one renews.
                 self._changed.wait_for(lambda: self._is_woken, _POLL_INTERVAL * jitter.uniform(0.5, 1.0))
                 self._is_woken = False
 
@@ -161,7 +162,7 @@ class Renewal:
         """Renews on the calling thread, at the given addresses or else at the stored ones."""
         state, validity = self.state(), self._connections.certificate_validity
         targets = self._connections.targets if self._has_explicit_targets else ()
-        # An address that hangs must leave time for the others.
+        # Give each address a quarter of the remaining lifetime, so that one that hangs leaves time for the others.
         share = (validity.expires_at.timestamp() - time.time()) / 4
         timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
         renew(self._directory, with_renewal_addresses(state, addresses, targets), timeout, self.closed)

@@ -8,18 +8,19 @@ from ._credentials import Validity
 _MAX_RETRY_DELAY = 55.0  # Together with the poll interval, this stays below the minute that the protocol allows.
 _MIN_RETRY_DELAY = 1.0
 _MIN_RETRIES_BEFORE_EXPIRY = 4
-# A refusal that new credentials do not fix causes a renewal only this often, in seconds.
+# The minimum number of seconds between two renewals that are caused by refusals, in case new credentials do not help.
 _MIN_REFUSAL_INTERVAL = 30.0
-# Exceeds the time for which a load balancer keeps using a gateway that has lost etcd. It is shorter than the interval
-# above, so that a lasting refusal is reported.
+# For how many seconds a refusal may be blamed on an outdated gateway. A load balancer stops using a gateway that has
+# lost etcd within this time. It is shorter than _MIN_REFUSAL_INTERVAL, so that a lasting refusal is eventually
+# reported.
 _MAX_GATEWAY_LAG = 20.0
 
 
 class RenewalSchedule:
-    """Not thread-safe.
+    """Holds the time of the next renewal. Not thread-safe.
 
-    A renewal is due as soon as either clock has reached its time. The monotonic clock stops while the machine is
-    suspended, and the wall clock can be set back.
+    A renewal is due as soon as either the wall clock or the monotonic clock has reached its time. Neither clock
+    suffices alone: the monotonic clock stops while the machine is suspended, and the wall clock can be set back.
     """
 
     def __init__(self, wall_clock: Callable[[], float], monotonic: Callable[[], float]) -> None:

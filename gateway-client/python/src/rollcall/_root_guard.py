@@ -18,7 +18,8 @@ _MAX_LINKS = 40  # Linux has the same limit.
 def check(path: Path) -> bool:
     """Raises PermissionError if this process runs as root, and the path is another user's.
 
-    Returns whether the path exists. In a directory such as /tmp, another user could create it between two calls.
+    Returns whether the path exists. Use this result instead of a separate test, because in a directory such as /tmp,
+    another user could create the path between the two.
     """
     if not _is_root():
         return os.path.exists(path)
@@ -55,7 +56,10 @@ def _is_root() -> bool:
 
 
 def _resolve_if_exposed(path: Path) -> Optional["_ResolvedPath"]:
-    """Leaves all other paths to the kernel, which alone can resolve a name such as /dev/stdin."""
+    """Resolves the path if this process runs as root and another user can change it, and otherwise returns None.
+
+    All other paths are left to the kernel, because only it can resolve a name such as /dev/stdin.
+    """
     resolved = _ResolvedPath(path) if _is_root() else None
     return resolved if resolved and resolved.is_exposed else None
 
@@ -88,13 +92,14 @@ class _ResolvedPath:
     def _examine(self, entry: Path) -> None:
         status = entry.lstat()
         is_link = stat.S_ISLNK(status.st_mode)
-        # In a user namespace, the files of the host's root have another ID. The owner of "/" can replace any program.
+        # Treat the owner of "/" as root too. In a user namespace, the files of the host's root have another ID, and
+        # whoever owns "/" could replace any program anyway.
         is_roots = status.st_uid == 0 or status.st_uid == os.stat("/").st_uid
         if not is_roots:
             self.first_of_other_user = self.first_of_other_user or (entry, status.st_uid)
             self._link_of_other_user = entry if is_link else self._link_of_other_user
         elif self._link_of_other_user:
-            # A link in /tmp can reach root's files without leaving its directory.
+            # Another user's link leads to one of root's files. In /tmp, even a link within the directory can do that.
             self._unsafe_link = self._link_of_other_user
         if not is_roots or (not is_link and status.st_mode & (stat.S_IWGRP | stat.S_IWOTH)):
             self.is_exposed = True
@@ -112,7 +117,7 @@ class _ResolvedPath:
         self._walk(target)
 
     def open(self) -> BinaryIO:
-        """Also fails if a part of the path has been replaced with a link since it was examined (see openat(2))."""
+        """Opens the resolved file, and fails if a part of its path has since been replaced with a link (openat(2))."""
         if self._unsafe_link:
             raise PermissionError(
                 errno.EPERM,

@@ -8,13 +8,15 @@ A round is a term, and its rank 0 is the leader of that term. Each agent publish
     3. The leader publishes "running", with the members that it has chosen. Each member then publishes "running" too.
     4. The workers start once a single view shows the leader in its term, and all members as running.
 
-The leader holds a round from step 2, and the other members from step 3, until they publish another state or leave the
-namespace. Step 4 ensures that there is no gap: every member is a holder before the leader can cease to be one. A member
-whose lease has expired may only have lost the gateway, so it holds the round for as long as it answers probes (see
-``_presence``). So step 2 waits for every member of round T that may run workers, if it has a lease or is reachable.
+A holder is an agent that may be running workers in a round. The leader is one from step 2, and the other members from
+step 3, until they publish another state or leave the namespace. Because of step 4, every member is a holder before the
+leader can cease to be one, so a running round always has a holder.
 
-Between two rounds, a job has no holder. Its agents therefore also publish the job's latest round, and in step 2, a job
-waits for the agents of any job that has run more recently.
+A member whose lease has expired may only have lost the gateway, so it remains a holder for as long as it answers probes
+(see ``_presence``). Step 2 thus waits for every member of round T that has a lease or is reachable.
+
+Between two rounds, a job has no holder, so another job could take over the namespace. Its agents therefore also publish
+the job's latest round, and in step 2, a job waits for the agents of any job that has run more recently.
 """
 
 from dataclasses import dataclass
@@ -90,9 +92,10 @@ class AgentState:
 
 @dataclass(frozen=True)
 class Round:
-    """``members`` are node ids in the order of their ranks. ``host`` and ``port`` locate the store of rank 0.
+    """One round of a job.
 
-    ``key`` is random. Unlike ``number``, it is not reused after the namespace is reset or restored.
+    ``members`` are node ids in the order of their ranks. ``host`` and ``port`` locate the store of rank 0. ``key`` is a
+    random name for the round. Unlike ``number``, it is not reused after the namespace is reset or restored.
     """
 
     number: int
@@ -172,7 +175,10 @@ def absent_members(view: ClusterView, current: Round) -> List[int]:
 
 
 class Attendance:
-    """Classifies the agents of a running round. torchrun polls many times per second, mostly with the same view."""
+    """Caches which agents of a running round are absent, active or waiting.
+
+    torchrun polls many times per second, and the view has rarely changed.
+    """
 
     def __init__(self, view: ClusterView, current: Round, job: str) -> None:
         self._view = view

@@ -125,7 +125,7 @@ class EligibleSession(NodeSession):
         return self._loop.update_now(address, capabilities, metadata)
 
     def report_unready(self, timeout: float) -> None:
-        """Takes back a member's ready report (B9), also after ``_abandon()``. Raises GatewayError."""
+        """Marks the member as unready (B9). Also works after ``_abandon()``. Raises GatewayError."""
         request = pb.ReportReadyRequest(
             node_id=self.node_id, incarnation=self._loop.incarnation, epoch=self._loop.member_of_epoch, unready=True
         )

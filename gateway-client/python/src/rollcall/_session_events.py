@@ -52,7 +52,7 @@ class SessionListener:
     def registered(self, registration: Registration) -> None:
         """Called after each registration. The epoch, the session id and ``is_bootstrap`` may have changed.
 
-        An update is reported only if it has registered the node again, so this method may call ``update``.
+        An ordinary ``update`` does not cause this call, so this method may call ``update`` without starting a loop.
         """
 
     def lease_lost(self) -> None:
@@ -86,8 +86,9 @@ class SessionListener:
     def address_lost(self, host: str) -> None:
         """Called once when this machine loses the IP address that the node advertises.
 
-        The address is checked before each heartbeat, also during an outage. Host names and addresses that the machine
-        has never had are not reported. The node keeps advertising the address until the application calls ``update``.
+        The address is checked before each heartbeat, also during an outage. The method is not called for a host name,
+        or for an address that the machine has never had. The node keeps advertising the address until the application
+        calls ``update``.
         """
 
     def replaced(self) -> None:

@@ -28,8 +28,8 @@ _LEAVE_TIMEOUT = 3.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
-# The seconds between updates once they have reached a rate limit. This leaves half of a node's default write rate to
-# its ready and leader reports.
+# The seconds between updates once the node has hit a rate limit. Updates then use only half of a node's default write
+# rate, which leaves the rest to its ready and leader reports.
 _THROTTLED_UPDATE_INTERVAL = 2.0
 
 # Read at import time, because an upgrade of the installed package does not change the code of a running process.
@@ -147,7 +147,8 @@ class SessionLoop:
             if self._thread.ident is None:
                 self._calls.remove_observer(self._on_revision)
             if self.latest is None and _may_have_been_applied(e):
-                # Otherwise, the node could hold the bootstrap grant until its lease expires.
+                # The gateway may have registered the node although the call failed. Remove the node, or it could hold
+                # the bootstrap grant until its lease expires.
                 self._leave(self.incarnation, min(self._calls.timeout, _LEAVE_TIMEOUT))
             raise
 
@@ -216,7 +217,7 @@ class SessionLoop:
                     self.send_heartbeat_soon()  # That step learns why the session has ended, or reports the refusal.
                 self._is_throttled |= e.code == "RESOURCE_EXHAUSTED"
                 raise
-        self.send_heartbeat_soon()  # The gateway ignores a broken stream unless it carried the latest renewal.
+        self.send_heartbeat_soon()  # A broken stream shows a crash only if it carried the last lease renewal.
         return _THROTTLED_UPDATE_INTERVAL if self._is_throttled else None
 
     def update_now(
@@ -252,7 +253,8 @@ class SessionLoop:
         known = self.registration
         if updated.incarnation != self.incarnation:
             return
-        # In a new epoch, the next heartbeat starts a new session, unless that would lose the bootstrap grant.
+        # If the update has reached a new epoch, leave it to the next heartbeat to start a new session. The exception is
+        # an update that has received the bootstrap grant, which a new session would lose.
         if updated.epoch > known.epoch and not updated.is_bootstrap:
             return
         is_registered = self._state is SessionState.REGISTERED
@@ -295,7 +297,7 @@ class SessionLoop:
         self._updater.close()
         if was_open and remove:
             timeout = min(self._calls.timeout, _LEAVE_TIMEOUT)
-            # Until a new session has registered, as in the next epoch, the previous one may still be listed.
+            # If the node was between two sessions, as after a new epoch, the previous one may still be listed.
             if self._leave(self.incarnation, timeout) and self.latest and self.latest.incarnation != self.incarnation:
                 self._leave(self.latest.incarnation, timeout)
         self._on_end()
@@ -368,10 +370,11 @@ class SessionLoop:
             self.notifier.update_refused(self._details.refusals.popleft())
 
     def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
-        """A new node has nothing to stop, and receives the refusal as an exception instead.
+        """Returns whether a refusal ends the session as revoked.
 
-        If the files have changed during the call, only the previous certificate may be revoked. A node whose
-        credentials have expired learns of its revocation from their renewal.
+        It does not for a node that has never registered or been a member, whose caller receives an exception instead.
+        Nor does it if the credential files changed during the call, because only the previous certificate may be
+        revoked. If the credentials have expired, the refusal comes from their renewal, with a reason in LOCKED_OUT.
         """
         return (
             isinstance(failure, GatewayError)
@@ -420,7 +423,8 @@ class SessionLoop:
         elif cause == pb.SESSION_END_REMOVED:
             self._end(SessionState.EVICTED)
         elif cause == pb.SESSION_END_RESET and self.member_of_epoch != 0:
-            # RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
+            # A member must stop after RESET. The gateway can cancel a bootstrap grant without changing the epoch, and
+            # would then accept the member's next registration.
             self._end(SessionState.EPOCH_ENDED)
         return self._state.is_terminal
 
@@ -455,7 +459,7 @@ class SessionLoop:
             self._on_registered(registration)
 
     def _register_with_acceptable_details(self) -> Registration:
-        """Discards the details of an update that the gateway had not received and now refuses."""
+        """Registers the node. If the gateway refuses a pending update, registers with the last accepted details."""
         try:
             return self._register(self._call_timeout())
         except GatewayError as e:
@@ -519,15 +523,16 @@ class SessionLoop:
         self._on_response()
         self._updater.wake()
         self.notifier.registered(registration)
-        # The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
-        # first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        # Send the first heartbeat at once, because it opens the stream by which the gateway detects a crash. Wait an
+        # interval only if the previous session ended at its first heartbeat. Two gateways with different registries
+        # could otherwise make the node register in a busy loop.
         if not self._awaits_first_heartbeat:
             self._is_heartbeat_due = True
         self._awaits_first_heartbeat = True
         self._schedule_heartbeat()
 
     def _schedule_heartbeat(self) -> None:
-        """The heartbeat is due immediately after a request for one, or a higher epoch, during the last call."""
+        """Schedules the next heartbeat, at once if one was requested or a higher epoch seen during the last call."""
         known = self.registration.revision
         with self._wake:
             has_epoch_ended = self._seen_epochs.get(known.registry_id, 0) > known.epoch

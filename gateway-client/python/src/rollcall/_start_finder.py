@@ -27,7 +27,10 @@ def is_outdated(registration: Registration, view: ClusterView) -> bool:
 
 
 def is_stalled(registration: Registration, view: ClusterView) -> bool:
-    """Returns whether a leader-eligible joining node has neither a ready member nor an active bootstrap node."""
+    """Returns whether a joining node cannot proceed in this epoch.
+
+    That is the case for a leader-eligible node if no member is ready, or if the bootstrap node is suspected.
+    """
     if not _includes(view, registration) or is_outdated(registration, view):
         return False
     node = view.all_nodes[registration.node_id]

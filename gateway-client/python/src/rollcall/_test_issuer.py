@@ -1,7 +1,7 @@
 """Issues the credentials of :class:`rollcall.testing.Gateway`, in the form that docs/guides/identity.md requires.
 
-Enrollment is unsuitable here. It keeps its CA in the gateway's store, whereas these credentials must stay valid at the
-next gateway, whose store is empty.
+The test gateway does not use enrollment, which keeps the CA in the gateway's store. A test may restart the gateway with
+an empty store, and its clients' credentials must stay valid.
 """
 
 import ipaddress

@@ -42,7 +42,7 @@ T = TypeVar("T")
 
 
 class RollcallHandler(RendezvousHandler):
-    """Every agent serves a store, so that any agent can become rank 0."""
+    """The rendezvous handler of one agent. Every agent serves a TCPStore, so that any agent can become rank 0."""
 
     def __init__(self, parameters: RendezvousParameters) -> None:
         self._job = _job_of(parameters)
@@ -72,7 +72,8 @@ class RollcallHandler(RendezvousHandler):
                 store = _call_store(functools.partial(TCPStore, current.host, current.port, timeout=_STORE_TIMEOUT))
                 return _call_store(functools.partial(self._meet_members, current, PrefixStore(current.key, store)))
             except DistError as e:
-                # Only this agent's own failures count. Otherwise, one misconfigured agent would end the whole job.
+                # Count only the rounds in which this agent itself could not connect. If the other members counted that
+                # round too, one misconfigured agent would make them all give up.
                 if store is None:
                     failures += 1
                     problem = f"this agent cannot reach rank 0 at {address}"
@@ -153,7 +154,8 @@ def _job_of(parameters: RendezvousParameters) -> Job:
 def _client_of(parameters: RendezvousParameters, timeout: float) -> GatewayClient:
     credentials = parameters.get("credentials") or os.environ.get("ROLLCALL_CREDENTIALS")
     if token := join_token():
-        # Hosts often share a home directory. With one key, they would be one node, and would end each other's sessions.
+        # Give each host its own subdirectory. Hosts often share a home directory, and with a shared key, they would be
+        # the same node and would end each other's sessions.
         parent = Path(credentials or Path.home() / ".rollcall" / JoinToken.parse(token).namespace)
         credentials = enroll_with_any_id(token, parent / socket.gethostname(), timeout)
     if not credentials:

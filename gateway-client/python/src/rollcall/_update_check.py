@@ -13,20 +13,22 @@ from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 _INTERVAL = (30.0, 45.0)
-# A report can advance a CA rotation, so the other processes that read the directory get time to reload it.
+# The seconds between a renewal and the report of its version. The report can advance a CA rotation, so the other
+# processes that read the directory must have time to reload it first.
 _REPORT_DELAY = 15.0
-# The numbers of missed checks before the first renewal of an outage, and between the later ones.
+# If the node port is unreachable, a renewal may fetch its new address. The first such renewal follows _FIRST_RENEWAL
+# missed checks, and later ones follow every _RENEWAL_INTERVAL checks.
 _FIRST_RENEWAL = 2
 _RENEWAL_INTERVAL = 8
-# The number of timeouts per renewal, which covers at least five minutes. A gateway that accepts connections but does
-# not respond is most likely overloaded, and renewals would add to that.
+# If the checks time out, only one in this many causes a renewal, which is at most one in five minutes. A gateway that
+# accepts connections but does not respond is most likely overloaded, and renewals would add to its load.
 _TIMEOUTS_PER_RENEWAL = 11
 
 
 class UpdateCheck:
     """Reports the directory's version to a gateway, on a thread that runs until the renewal is closed.
 
-    A check causes at most one renewal, and the random intervals spread those of a fleet.
+    A check causes at most one renewal, and the intervals are random, so that the nodes do not all renew at once.
     """
 
     def __init__(self, renewal: Renewal, calls: Calls) -> None:
@@ -57,7 +59,8 @@ class UpdateCheck:
         try:
             reply = self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest(enrollment_version=version))
         except GatewayError as e:
-            # The node port may have moved while the enrollment port has not, or its address may have been corrected.
+            # After several failures, try a renewal, which also fetches the current addresses. The node port may have
+            # moved while the enrollment port has not, or an administrator may have corrected its address.
             if not self._count_failure(e) or e.retry_after is not None:
                 raise
             self._renewal.renew_now()

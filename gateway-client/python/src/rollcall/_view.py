@@ -1,6 +1,6 @@
 """The view of a namespace, and how one view is derived from another.
 
-A watch shares the interpreter with the application, so it inspects only the nodes that have changed. The
+A watch competes with the application for the interpreter lock, so it inspects only the nodes that have changed. The
 other nodes are carried over by ``dict.copy``, which takes a few microseconds for 1,000 nodes.
 """
 
@@ -110,5 +110,5 @@ class RunFilter:
 
 
 def _copy(nodes: Mapping[int, Node]) -> Dict[int, Node]:
-    """Once a key has been deleted from a dict, ``dict()`` inserts each entry again, whereas ``copy`` does not."""
+    """Copies with ``dict.copy`` if possible, which is faster than ``dict()`` once a key has been deleted."""
     return nodes.copy() if isinstance(nodes, dict) else dict(nodes)

@@ -50,7 +50,10 @@ class WatchListener:
         """Called when the gateway responds again after an outage."""
 
     def staleness_changed(self, age: float) -> None:
-        """Called with the state's age in seconds when the gateway has lost etcd (R2), and with 0 when it is current."""
+        """Called when the gateway has lost etcd, and again when its state is current (R2).
+
+        ``age`` is the age of the state in seconds, or 0 if the state is current again.
+        """
 
 
 Listener = Union[WatchListener, Callable[[ClusterView], object]]
@@ -81,9 +84,9 @@ class _Status(NamedTuple):
 class ClusterWatch:
     """Keeps a view of a namespace up to date in the background, until :meth:`close`. Thread-safe.
 
-    Read :attr:`view`, call :meth:`wait_for_view`, pass a listener, or iterate. Each loop starts with the current view,
-    blocks until there is a newer one, and stops when the watch is closed. A slow loop skips to the latest view. Like
-    :meth:`wait_for_view`, iteration raises a permanent failure that precedes the first view.
+    Read :attr:`view`, call :meth:`wait_for_view`, pass a listener, or iterate. A ``for`` loop receives the current
+    view, then blocks until there is a newer one, and stops when the watch is closed. A slow loop skips to the latest
+    view. If the gateway refuses the watch before the first view, the loop raises that error.
     """
 
     def __init__(
@@ -141,7 +144,7 @@ class ClusterWatch:
         self._wakeups.notify()
         self._stream.detach(self)
         self._on_close()
-        # Two listeners that close the same member or client would otherwise wait for each other.
+        # A listener does not wait here, because two listeners that close the same client would wait for each other.
         is_called_by_listener = threading.current_thread().name.startswith("rollcall-")
         if self._thread is not None and self._thread.is_alive() and not is_called_by_listener:
             self._thread.join()
@@ -221,8 +224,10 @@ class _GapError(Exception):
 class WatchStream:
     """Reads the gateway's watch stream on a background thread, for any number of watches. Thread-safe.
 
-    Both callbacks run on that thread, and must not block. ``on_change`` follows each new status. ``on_node`` precedes
-    it, and also receives the entries that no view shows, because the same message replaces them. Snapshots bypass it.
+    The callbacks run on that thread, and must not block. ``on_change`` is called after each new status. ``on_node`` is
+    called earlier, for every change of a node, even one that a later change in the same message replaces. It is not
+    called for the nodes of a snapshot.
+
     ``view_filter`` derives the published view from ``unfiltered_view``, which has all nodes of the namespace.
     """
 

@@ -282,7 +282,8 @@ class GatewayClient(_Closing):
         try:
             return NodeSession(await asyncio.shield(attempt))
         except asyncio.CancelledError:
-            # An abandoned attempt could keep the node registered permanently, or replace the caller's next session.
+            # Wait for the attempt, and undo it. If it were abandoned, it could keep the node registered permanently, or
+            # replace the caller's next session.
             canceled.set()
             await _outlast_cancellation(attempt)
             if attempt.exception() is None:

@@ -148,7 +148,10 @@ def _spawn(command: List[str], log: Path, cleanup: contextlib.ExitStack) -> "sub
 
 
 def _exit_event(process: "subprocess.Popen[bytes]") -> threading.Event:
-    """Waits on another thread, because ``Popen.wait`` holds a lock that ``stop`` needs in a signal handler."""
+    """Returns an event that is set when the process exits.
+
+    Another thread waits for the process, because ``Popen.wait`` holds a lock that ``stop`` needs in a signal handler.
+    """
     exited = threading.Event()
 
     def wait() -> None:

@@ -46,8 +46,9 @@ class GRPCGatewayClient:
     it again, unless the client has seen another leader or epoch in the meantime.
 
     Under the bootstrap policy ``when-empty``, a new client can start the next cluster (B4). Its registration waits up
-    to ``timeout`` seconds for the grant or a ready peer. If it returns neither, repeat it, or call :meth:`shutdown`.
-    A client that has bootstrapped or joined belongs to that cluster, so each run needs a new client.
+    to ``timeout`` seconds for the grant or a ready peer. If the result has neither, register again to keep waiting, or
+    call :meth:`shutdown`. A client that has bootstrapped or joined belongs to that cluster, so each run needs a new
+    client.
 
     If an exception ends the program, the node reports a failure when it unregisters, or else when the process exits.
     """
@@ -107,7 +108,10 @@ class GRPCGatewayClient:
         return join_address(self.gateway_host, self.gateway_port)
 
     def _get_client(self, node_id: Optional[int] = None) -> GatewayClient:
-        """``node_id`` selects the credentials of a new client, if it enrolls or this process runs the gateway."""
+        """Returns the client, which the first call creates.
+
+        ``node_id`` is the ID to enroll with, or whose credentials to use if this process runs a test gateway.
+        """
         node_id = self.node_id if node_id is None else node_id
         with self._lock:
             if self._client is None:
@@ -149,7 +153,7 @@ class GRPCGatewayClient:
     def peer_tls(self, node_id: Optional[int] = None) -> PeerTls:
         """See :meth:`rollcall.GatewayClient.peer_tls`. Raises ValueError if ``node_id`` is not this node's id.
 
-        The id is needed only before the registration, and only to enroll or with a GRPCGatewayServer.
+        Pass ``node_id`` if the node has not registered yet, and must enroll or uses a GRPCGatewayServer.
         """
         return (self._get_client() if node_id is None else self._get_node_client(node_id)).peer_tls()
 
@@ -177,7 +181,11 @@ class GRPCGatewayClient:
             return None  # The failure has already been logged and passed to on_connection_lost.
 
     def health_check(self) -> Optional[Dict[str, Any]]:
-        """Until the node has enrolled, checks only the enrollment port, and returns the local time and no version."""
+        """Returns the gateway's health, or None if the check fails.
+
+        A node that has not enrolled yet can check only the enrollment port. The result then has the local time, and an
+        empty version.
+        """
         return self._call_or_none("The health check", self._health)
 
     def _health(self) -> Dict[str, Any]:
@@ -263,7 +271,7 @@ class GRPCGatewayClient:
         self.stop_heartbeat()  # This ends the remaining threads of the previous session.
         reporter = LeaderReporter(client)
         listener = _LegacyListener(self, reporter)
-        # A node that has joined may still run its cluster, so it never requests another epoch (B4).
+        # Only a new node may request the next epoch (B4). One that has joined before may still be running its cluster.
         is_new = self._session is None or self._is_waiting
         if is_new and client.stats().bootstrap_policy == "when-empty":
             previous = next((node for node in client.nodes() if node.id == client.node_id), None)
@@ -307,7 +315,10 @@ class GRPCGatewayClient:
         return dataclasses.replace(registration, leader=join.wait_for_leader(deadline))
 
     def _poll_join(self, is_bootstrap: bool) -> None:
-        """Completes a join of the given kind, for a node that polls instead of repeating its registration."""
+        """Completes a pending join, for a node that polls instead of repeating its registration.
+
+        It does so only if ``is_bootstrap`` matches how the node must start.
+        """
         if self._join is None or not self._join_lock.acquire(blocking=False):
             return
         try:
@@ -320,7 +331,11 @@ class GRPCGatewayClient:
             self._join_lock.release()
 
     def _for_application(self, reply: Registration) -> Registration:
-        """Hides a grant until the node is ready, and then repeats it for the rest of the session (B1)."""
+        """Returns the reply as the legacy application must see it.
+
+        A bootstrap grant is hidden until the node is ready, because it could still pass to another node. From then on,
+        every reply in the same session repeats it (B1).
+        """
         joined = self._joined
         return dataclasses.replace(
             reply,
@@ -376,7 +391,7 @@ class GRPCGatewayClient:
         }
 
     def remove_node(self, node_id: int) -> bool:
-        """A node that removes itself while an exception is in flight, as in a ``finally`` block, reports a failure."""
+        """Removes a node. If it is this node, an exception in flight (as in ``finally``) marks it as failed."""
         if self.is_registered and node_id == self.node_id:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
@@ -485,7 +500,10 @@ class _LegacyListener(SessionListener):
 
 
 def _explain_missing_grant(registration: Registration, namespace: str, is_new: bool) -> None:
-    """The listed peers may themselves be waiting, so only a leader shows that the cluster is running."""
+    """Warns if the node has no grant and finds no active leader, because it may then wait forever.
+
+    Listed peers do not show that the cluster is running, since they may be waiting too.
+    """
     if registration.is_bootstrap or (registration.leader and registration.leader.status is NodeStatus.ACTIVE):
         return
     once = "the namespace has had a cluster, and its bootstrap policy is once"

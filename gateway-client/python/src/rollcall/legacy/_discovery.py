@@ -55,7 +55,8 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
         on_registration_failure: Optional[Callable[[str], None]] = None,
         credentials: Optional[str] = None,
     ) -> bool:
-        # Under when-empty, a new client would restart a node's wait, or request an epoch for a member (B4).
+        # Under when-empty, reuse the previous client. A new one would start a waiting node's wait from the beginning,
+        # or would request a new epoch although this node is already a member (B4).
         client = self._last_gateway_client
         if (
             client is None
@@ -87,7 +88,7 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
         return True
 
     def _refresh_discovery_info(self) -> None:
-        """Records the result of a wait that has outlasted the initialization."""
+        """Updates ``discovery_info`` if the node has joined after ``initialize_gateway_discovery`` returned."""
         joined = self.gateway_client._joined if self.gateway_client else None
         if self._is_discovery_pending and joined is not None:
             self._is_discovery_pending = False

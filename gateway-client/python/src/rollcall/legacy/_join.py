@@ -1,4 +1,4 @@
-"""Takes a legacy node through the ready step, without which it could not start the next epoch (B4)."""
+"""Performs the ready step for a legacy node, because only a joining node can start the next epoch (B4)."""
 
 import contextlib
 import dataclasses
@@ -11,14 +11,17 @@ from .._model import ClusterStart, Node, Registration
 from .._view import ClusterView
 
 _MAX_LEADER_WAIT = 1.0
-_CRASH_DETECTION_TIME = 5.0  # This exceeds the defaults of stream-grace, the next sweep and a watch batch together.
+_CRASH_DETECTION_TIME = 5.0  # With default settings, a watch shows an exited process as suspected by then.
 
 
 class LegacyJoin:
-    """A legacy node cannot discard a cluster, so it reports ready before it learns of its grant or its peers.
+    """One node's join under ``when-empty``. Only one thread at a time may wait.
 
-    The member keeps waiting between calls, because B4 can require it to stay connected for longer than one call.
-    Only one thread at a time may wait.
+    A legacy application cannot discard a cluster once it has started one. This class therefore reports ready first, and
+    only then reveals the grant or the peers to the application.
+
+    The member keeps waiting between calls, because the gateway may start the next epoch only after the node has been
+    connected for longer than one call lasts (B4).
     """
 
     def __init__(self, member: ClusterMember, previous: Optional[Node], timeout: float) -> None:
@@ -30,8 +33,9 @@ class LegacyJoin:
         self.result: Optional[Registration] = None
         """The node's grant or its ready peers, or None while it is waiting."""
         self._reported: Optional[ClusterStart] = None  # The start whose ready report may have been applied.
-        # If the node's previous process has not left, its peers may have exited too, and still be listed as ready.
-        # Joining them would keep their epoch alive, so that no node would ever bootstrap.
+        # If this node's previous process is still listed as ready, the whole cluster may have just crashed, so its
+        # peers' entries may be outdated too. A node that joined those dead peers would keep their epoch alive, and no
+        # node would ever bootstrap. So wait until the gateway has had time to detect their crash.
         self._doubtful_epoch = previous.epoch if previous and not (previous.joining or previous.unready) else 0
         self._doubtful_until = time.monotonic() + _CRASH_DETECTION_TIME
         loop = member._loop
@@ -84,7 +88,11 @@ class LegacyJoin:
         return self.result
 
     def wait_for_leader(self, deadline: float) -> Optional[Node]:
-        """Legacy nodes expect the bootstrap node to lead (B6), but it can report that only after it is ready."""
+        """Waits briefly for a leader, and returns None if there is none.
+
+        Legacy nodes expect the bootstrap node to be the leader from the start (B6), but that node can report itself
+        only after it is ready.
+        """
 
         def has_leader(view: ClusterView) -> bool:
             return view.leader is not None and view.epoch == self.member._loop.member_of_epoch

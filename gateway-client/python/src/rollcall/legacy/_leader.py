@@ -1,4 +1,4 @@
-"""Makes a legacy node's bootstrap grant and its leadership outlast its lease."""
+"""Keeps a legacy node from losing its bootstrap grant or its leadership when its lease expires."""
 
 import threading
 from typing import NamedTuple, Optional
@@ -13,7 +13,7 @@ from .._worker import Worker
 
 
 class _Claim(NamedTuple):
-    """This node is the leader, unless the state at ``revision`` or later contradicts that."""
+    """This node's belief that it is the leader. It holds until the state at ``revision`` or later contradicts it."""
 
     revision: Revision
     reported_in: Optional[int]
@@ -25,8 +25,10 @@ class LeaderReporter:
 
     When a lease expires, the gateway clears the node's leadership (L3) and passes on its unconfirmed grant (B3). A
     legacy node notices neither, so this class confirms a grant immediately, and repeats the node's report of itself
-    after each registration. Without terms, the latest report wins. The claim is therefore dropped permanently at the
-    first sign of another leader, and the leader is read whenever the namespace has changed.
+    after each registration.
+
+    Legacy reports have no term, so the latest one wins, and a repeated report could displace a newer leader. This class
+    therefore reads the leader whenever the namespace has changed, and stops repeating at the first sign of another one.
     """
 
     def __init__(self, client: GatewayClient) -> None:
@@ -65,7 +67,7 @@ class LeaderReporter:
         self._worker.wake()
 
     def on_ready(self, registration: Registration) -> None:
-        """Replaces the claim from a joining node's registrations, whose grant may have become void."""
+        """Sets the claim from the completed join. A grant in an earlier registration may have been canceled since."""
         with self._lock:
             self._claim = _Claim(registration.revision, None) if registration.is_bootstrap else None
         self._worker.wake()
