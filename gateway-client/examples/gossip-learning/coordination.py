@@ -149,7 +149,8 @@ class Group:
             return
         connected = {self._address, *(n.address for n in self._raft.otherNodes if self._raft.isNodeConnected(n))}
         if is_current:
-            # A majority has stored a round of this term, so no restart can make the group reuse the term.
+            # Report the leader only now that a majority has stored a round of this term. Before that, a restart could
+            # make the group elect another leader in the same term.
             self._member.report_leader(self._member.node_id, term=term)
             is_finished = connected.intersection(latest.participants) <= self._rounds.finished
             if time.monotonic() - self._proposed_at < self._round_interval + (0 if is_finished else ROUND_TIMEOUT):

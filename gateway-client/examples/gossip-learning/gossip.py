@@ -40,7 +40,10 @@ def serve(tls, raft_address, document):
 
 
 def _download(context, raft_address):
-    """A socket's timeout applies to each read, so a slow peer could otherwise delay a round indefinitely."""
+    """Downloads a peer's document within TIMEOUT seconds in total.
+
+    A socket's timeout applies only to each read, so a slow peer could otherwise delay a round indefinitely.
+    """
     deadline, content = time.monotonic() + TIMEOUT, b""
     with socket.create_connection(_gossip_address(raft_address), TIMEOUT) as tcp, context.wrap_socket(tcp) as peer:
         while (remaining := deadline - time.monotonic()) > 0 and len(content) <= MAX_DOCUMENT_BYTES:

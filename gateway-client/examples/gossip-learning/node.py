@@ -62,7 +62,7 @@ class Node:
         self._group = Group(member, f"{options.host}:{options.port}", directory, options.round_interval)
         self._reachability = Reachability()
         self._worker = ThreadPoolExecutor(max_workers=1)
-        # Each round adds only one node, so the last node waits for a round per part.
+        # The group adds one node per round, so the last node may wait for as many rounds as there are parts.
         self._timeout = STALL_TIMEOUT + options.parts * options.round_interval if options.rounds else math.inf
 
     def join(self):
@@ -92,7 +92,8 @@ class Node:
                 last_number = current.number
                 trained_at = fetched_at = time.monotonic()
             elif time.monotonic() - fetched_at > self._options.round_interval + ROUND_TIMEOUT:
-                # A node that is also cut off from Raft gets no rounds, and would otherwise remain ready.
+                # No round has begun for a while, so test the peers directly. A node that is cut off from Raft gets no
+                # rounds, and would otherwise never notice the problem and stay ready.
                 fetched_at = time.monotonic()
                 self._reachability.record_fetches(self._while_voting(self._fetch, self._group.active_peers()))
                 self._report_readiness()

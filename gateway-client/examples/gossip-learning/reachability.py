@@ -17,7 +17,10 @@ class Reachability:
         self._rounds = self._rounds_alone = 0
 
     def record_round(self, results):
-        """A round without peers counts as trained alone. If one of two fetches has failed, half of the round does."""
+        """Records a round's fetches. The round counts as trained alone by the share of its fetches that failed.
+
+        A round without any peers counts fully.
+        """
         self._rounds += 1
         self._rounds_alone += len(_failed(results)) / len(results) if results else 1
         self.record_fetches(results)

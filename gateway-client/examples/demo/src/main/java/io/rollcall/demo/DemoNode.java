@@ -108,7 +108,7 @@ public final class DemoNode implements Callable<Integer> {
         };
     }
 
-    /** Only the leader reports, which keeps the output of six nodes readable. */
+    /** Runs the workload's steps. Only the leader prints the results, which keeps the output of six nodes readable. */
     private void work(Workload workload) throws Exception {
         boolean wasLeader = false;
         for (long step = 1; workload.isRunning(); step++) {
@@ -132,7 +132,7 @@ public final class DemoNode implements Callable<Integer> {
         }
     }
 
-    /** Both frameworks wrap an InterruptedException in another exception, and set the thread's flag again. */
+    /** Checks the thread's flag too, because both frameworks wrap an InterruptedException, and then set that flag. */
     private static boolean isInterruption(Exception e) {
         return e instanceof InterruptedException || Thread.currentThread().isInterrupted();
     }

@@ -75,7 +75,9 @@ final class Fleet {
         }
     }
 
-    /** Spares a cluster without a leader, which on a slow machine may not have formed yet. */
+    /**
+     * Kills a random node, unless its cluster has no leader. On a slow machine, that cluster may not have formed yet.
+     */
     private void killOne() {
         List<NodeProcess> running =
                 nodes.stream().filter(NodeProcess::isRunning).toList();

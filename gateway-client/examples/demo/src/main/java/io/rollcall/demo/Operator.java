@@ -29,7 +29,10 @@ final class Operator implements AutoCloseable {
         }
     }
 
-    /** Ends the cluster of an earlier run, for which nodes with empty disks would otherwise wait indefinitely (B4). */
+    /**
+     * Resets the namespace if an earlier run of the demo has left a cluster there. The new nodes have empty disks, and
+     * would otherwise wait forever for that cluster's members (B4).
+     */
     void resetIfBootstrapped(String namespace) {
         GatewayClient client = client(namespace);
         if (client.stats().bootstrapInitiated()) {

@@ -21,7 +21,10 @@ import org.apache.ratis.util.TimeDuration;
 
 /** A member of a Ratis group that replicates a counter. Every member increments the counter. */
 final class RatisCounter implements Workload {
-    /** The gRPC library within Ratis bypasses SLF4J. A logger keeps its level only while it is referenced. */
+    /**
+     * The logger of the gRPC library within Ratis, which bypasses SLF4J. It is held in a field, because a logger loses
+     * its level when it is garbage collected.
+     */
     private static final Logger GRPC_LOG = Logger.getLogger("org.apache.ratis.thirdparty");
 
     private final RatisMember member;
@@ -85,7 +88,9 @@ final class RatisCounter implements Workload {
         member.close();
     }
 
-    /** Ratis applies the log on one thread, and applies all of it again after a restart. */
+    /**
+     * The count needs neither a lock nor a file: Ratis applies the log on one thread, and replays it after a restart.
+     */
     private static final class Counter extends BaseStateMachine {
         private long count;
 

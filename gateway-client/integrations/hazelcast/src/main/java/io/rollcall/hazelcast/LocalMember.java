@@ -66,7 +66,8 @@ final class LocalMember {
      */
     void requestJoin(List<Address> members, Duration timeout) throws InterruptedException {
         members.forEach(cluster.getClusterJoinManager()::sendMasterQuestion);
-        // Hazelcast's blockOnJoin is unsuitable: it returns after each response, and misses a join that has completed.
+        // Poll, because Hazelcast's blockOnJoin returns after each response, and misses a join that has already
+        // completed.
         for (long waited = 0; waited < timeout.toMillis() && !hasJoined(); waited += POLL_MILLIS) {
             Thread.sleep(POLL_MILLIS);
         }

@@ -24,17 +24,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Registers a Hazelcast member, and makes it create or join the namespace's cluster.
  *
- * <p>Returning addresses to Hazelcast's joiner cannot prevent a second cluster. The joiner reads the addresses once,
- * and creates a cluster if none of them accepts a connection, although the gateway lists a killed member for several
- * seconds. After five seconds, the joiner can also claim mastership, which any process that is still starting approves.
- * The first call of {@link #discoverNodes} therefore performs the join itself, and the joiner finds that the member has
- * already joined. Later calls list the members for Hazelcast's split-brain merging.
+ * <p>An ordinary discovery strategy only returns addresses to Hazelcast's joiner, which cannot prevent a second
+ * cluster. The joiner reads the addresses once, and creates a cluster if none of them accepts a connection. That can
+ * happen because the gateway still lists a killed member for several seconds. After five seconds, the joiner can also
+ * claim to be the master, and any process that is still starting approves that claim.
+ *
+ * <p>The first call of {@link #discoverNodes} therefore performs the join itself, and the joiner finds that the member
+ * has already joined. Later calls list the members for Hazelcast's split-brain merging.
  */
 final class MemberDiscovery extends RollcallDiscoveryStrategy {
     private static final Duration JOIN_INTERVAL = Duration.ofSeconds(1);
     private static final int ATTEMPTS_PER_WARNING = 10;
 
-    /** The joiner waits five seconds if the first result is empty. It never connects to this address. */
+    /**
+     * A dummy result for the first call, because the joiner would wait five seconds after an empty one. The member has
+     * already joined by then, so the joiner never connects to this address.
+     */
     private static final DiscoveryNode PLACEHOLDER =
             new SimpleDiscoveryNode(new Address(InetAddress.getLoopbackAddress(), 0));
 
@@ -101,7 +106,10 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         return List.of(PLACEHOLDER);
     }
 
-    /** Throwing is not sufficient, because Hazelcast only logs the exception if the member has already joined. */
+    /**
+     * Terminates the member after a failed start. Throwing is not sufficient, because Hazelcast only logs the exception
+     * if the member has already joined.
+     */
     private void failStart(Throwable cause) {
         if (local().lifecycle().isRunning()) {
             getLogger().severe("Cannot start this member: " + cause.getMessage(), cause);
@@ -119,7 +127,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
                     .flatMap(node -> peerAddress(node).stream())
                     .toList();
             if (local().hasJoined()) {
-                // The epoch may have changed since the join request was sent.
+                // Check that the member has joined the right cluster, because the epoch may have changed since its
+                // request.
                 if (peers.stream().noneMatch(local()::isInClusterWith)) {
                     throw new HazelcastException("it has joined a cluster that contains none of the namespace's ready"
                             + " members. Start it again, and check that no other cluster has the same cluster-name.");
@@ -135,7 +144,10 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         }
     }
 
-    /** Counts attempts instead of time, so that waiting for the gateway or for a lease to expire has no time limit. */
+    /**
+     * Warns about a slow join, and throws after the join timeout. The timeout is measured in join attempts, so that the
+     * time spent waiting for the gateway, or for a lease to expire, does not count.
+     */
     private void checkProgress(int attempts, List<Address> peers) {
         String problem = peers.isEmpty()
                 ? "none of the namespace's ready nodes is a usable Hazelcast member. Check that other services"
@@ -150,7 +162,10 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         }
     }
 
-    /** Excludes this member's address, which another node may have registered before this process bound the port. */
+    /**
+     * Returns a node's address, or empty if that is this member's own. A node that has since stopped may still be
+     * listed at the address that this process now uses.
+     */
     private Optional<Address> peerAddress(Node node) {
         return resolve(node.host(), node.port()).filter(address -> !address.equals(local().address()));
     }

@@ -61,7 +61,10 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
         }
     }
 
-    /** Includes suspected members, because a member that has lost the gateway may still be reachable. */
+    /**
+     * Returns the addresses of the epoch's Hazelcast members. They include suspected ones, because a member that has
+     * lost the gateway may still be reachable.
+     */
     static List<DiscoveryNode> discover(Optional<ClusterView> latest, Function<Node, Optional<Address>> address) {
         return latest.stream()
                 .flatMap(view -> view.nodes().values().stream().filter(node -> node.epoch() == view.epoch()))

@@ -57,14 +57,16 @@ final class Membership implements AutoCloseable {
     }
 
     /**
-     * Waits until this node must join or create the cluster. A grant is confirmed before this method returns, because
-     * GMS delivers the first view to the application immediately, and cannot discard that view later.
+     * Waits until this node must join or create the cluster. A bootstrap grant is confirmed before this method returns,
+     * because JGroups' membership protocol (GMS) delivers the first view to the application immediately, and cannot
+     * discard that view later.
      */
     ClusterStart awaitStart() throws InterruptedException {
         while (true) {
             ClusterStart start = member.awaitStart();
             if (attempt != null && (start.bootstrap() || start.epoch() != attempt.epoch())) {
-                // GMS would keep trying the old coordinator, and would accept a late response from it.
+                // The join cannot switch to another cluster, because GMS would keep trying the old coordinator, and
+                // would accept a late response from it.
                 throw new IllegalStateException("the cluster of epoch " + attempt.epoch() + " ended while node "
                         + member.nodeId() + " was joining it; connect again");
             }
@@ -83,7 +85,10 @@ final class Membership implements AutoCloseable {
         attempt = start;
     }
 
-    /** Reports ready. If the session has ended, either this method throws or the channel is disconnected later. */
+    /**
+     * Reports ready. If the session has already ended, this method throws. If it ends later, {@link #leave} disconnects
+     * the channel.
+     */
     void finishConnecting() throws InterruptedException {
         ClusterStart start = Objects.requireNonNull(attempt);
         member.reportReady(start);
@@ -105,7 +110,10 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    /** Includes joining and suspected nodes, which may be in the view or on the other side of a partition. */
+    /**
+     * Returns the live JGroups nodes. They include joining and suspected ones, which may already be in the JGroups
+     * view, or on the other side of a partition.
+     */
     List<Node> knownNodes() {
         return member.view().map(view -> jgroupsNodes(view.nodes().values())).orElse(List.of());
     }
@@ -119,7 +127,8 @@ final class Membership implements AutoCloseable {
     private synchronized void leave(String reason) {
         if (isConnected) {
             log.error("Rollcall node %d is disconnecting from its cluster, because %s", member.nodeId(), reason);
-            // Disconnecting closes the session, which the session's own callback must not wait for.
+            // Disconnect on another thread. This method runs in the session's callback, and disconnecting waits for the
+            // session to close.
             Thread thread = new Thread(this::disconnect, "rollcall-disconnect");
             thread.setDaemon(false); // Otherwise the JVM could exit with code 0 first.
             thread.start();
@@ -143,7 +152,9 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    /** A connected member stays registered, because its channel keeps running. */
+    /**
+     * Deregisters a node whose channel has failed to connect. A connected one stays, because its channel still runs.
+     */
     void closeUnlessConnected() {
         if (!isConnected) {
             close();

@@ -16,7 +16,10 @@ import org.jgroups.util.Util;
 final class PeerSockets extends DefaultSocketFactory {
     private static final String PROTOCOLS_WITH_OWN_PORTS = "FD_SOCK2?|STATE_SOCK|STOMP|RELAY\\d?";
 
-    /** JGroups limits only the time to connect, and sends to all members on one thread. */
+    /**
+     * The time limit for a TLS handshake, which JGroups itself does not limit. It sends to all members on one thread,
+     * so one stalled handshake would block them all.
+     */
     private static final long HANDSHAKE_SECONDS = 5;
 
     private final String identity;
@@ -54,7 +57,10 @@ final class PeerSockets extends DefaultSocketFactory {
                 "a transport with its own socket factory or TLS settings; remove them");
     }
 
-    /** The directory may have been enrolled again while the channel was disconnected. */
+    /**
+     * Throws if the credentials are now another node's, because the directory was enrolled again while the channel was
+     * disconnected.
+     */
     void requireSameNode(GatewayClient client) {
         require(identity.equals(identityOf(client)), "a channel whose node id has changed; create a new channel");
     }

@@ -75,7 +75,7 @@ public final class ROLLCALL_PING extends Discovery {
     @Property(name = "peer_tls", description = "Whether members use mutual TLS with each other", writable = false)
     private @Nullable String peerTls;
 
-    /** Neither annotated nor named after its property, because JGroups would then print the join token. */
+    /** The join token. The field is not annotated and not named after its property, so that JGroups cannot print it. */
     private @Nullable String secret;
 
     /** Null while the channel is disconnected. */
@@ -103,7 +103,8 @@ public final class ROLLCALL_PING extends Discovery {
         }
         if (PeerTlsSetting.parse(peerTls)) {
             PeerSockets.requireSecurable(stack);
-            // The transport opens its port before the membership begins, whose client then renews the files.
+            // The transport needs its sockets before the node joins, so use a temporary client. The sockets keep
+            // reading the files, which the membership's own client renews later.
             try (GatewayClient client = clientBuilder().build()) {
                 getTransport().setSocketFactory(new PeerSockets(client, getTransport()));
             }
@@ -120,7 +121,7 @@ public final class ROLLCALL_PING extends Discovery {
         if (PeerTlsSetting.parse(peerTls)) {
             PeerSockets.requireInUse(stack);
         }
-        // With a limit, GMS creates its own cluster after that number of failed attempts.
+        // Remove the limit on join attempts. When GMS reaches such a limit, it creates a second cluster.
         stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(0);
         IpAddress address = (IpAddress) Objects.requireNonNull(physicalAddressOf(local_addr));
         membership = new Membership(clientBuilder(), address, stack.getChannel(), exitJvm, log);
@@ -152,8 +153,8 @@ public final class ROLLCALL_PING extends Discovery {
     @Override
     public @Nullable Object down(Event event) {
         try {
-            // Discovery would run this search on a timer thread if async_discovery or num_discovery_runs is set. GMS
-            // would then stop waiting, and create a cluster.
+            // Search for the initial members on this thread. With async_discovery or num_discovery_runs, the superclass
+            // would use a timer thread, and GMS would stop waiting for the result and create a cluster.
             if (event.getType() == Event.FIND_INITIAL_MBRS) {
                 return awaitCoordinatorOrGrant(Objects.requireNonNull(membership), event.<Long>getArg());
             }
@@ -179,14 +180,20 @@ public final class ROLLCALL_PING extends Discovery {
         }
     }
 
-    /** A member that has lost the gateway has no other way to learn the address of a new member. */
+    /**
+     * Makes the coordinator send the new members' addresses to all members. A member that has lost the gateway has no
+     * other way to learn them.
+     */
     private void sendAddressesOfNewMembers(@Nullable View previous, View next) {
         if (is_coord && send_cache_on_join) {
             startCacheDissemination(new ArrayList<>(next.getMembers()), null, View.newMembers(previous, next));
         }
     }
 
-    /** Returns the coordinator to join. GMS creates the cluster if the result is empty, which requires the grant. */
+    /**
+     * Waits for a coordinator to join, or for the bootstrap grant. GMS creates the cluster if the result is empty, so
+     * it is empty only if this node has the grant.
+     */
     private Responses awaitCoordinatorOrGrant(Membership current, long joinTimeoutMillis) throws InterruptedException {
         long lastWarning = System.nanoTime();
         for (long wait = MIN_WAIT_MILLIS; !Thread.interrupted(); ) {
@@ -220,7 +227,8 @@ public final class ROLLCALL_PING extends Discovery {
         addResponse(responses);
         sendRequests(nodes, null, true);
         if (!responses.waitFor(waitMillis) && !responses.isEmpty()) {
-            // The replies name the coordinator even if the gateway no longer lists it.
+            // Only other members have replied, perhaps because the gateway no longer lists the coordinator. Their
+            // replies name the coordinator, so contact it directly.
             for (PingData member : responses) {
                 if (member.isServer() && member.getPhysicalAddr() != null) {
                     sendRequest(member.getPhysicalAddr(), null, true);
@@ -239,8 +247,9 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Accepts a coordinator only if it has replied itself, and therefore knows this node's address. Otherwise it can
-     * lose track of the connection when it admits the node ({@code BaseServer.retainAll} in JGroups 5.5.7).
+     * Accepts a coordinator only if it has replied itself, and therefore knows this node's address. A coordinator that
+     * does not know the address can lose track of the connection when it admits the node ({@code BaseServer.retainAll}
+     * in JGroups 5.5.7).
      */
     @Override
     protected void handleDiscoveryResponse(@Nullable PingData response, Address sender) {
@@ -260,8 +269,8 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Tells the sender who the coordinator is, because the gateway may no longer list the coordinator. A sender in the
-     * view needs this too: if the reply to its join request was lost, it is still searching.
+     * Replies to a discovery request with the coordinator's address, because the gateway may no longer list the
+     * coordinator. Even a sender that is already in the view may need that, if the reply to its join request was lost.
      */
     @Override
     public void discoveryRequestReceived(Address sender, String name, PhysicalAddress address) {

@@ -73,7 +73,8 @@ final class ClusterJoiner {
                             + " must register as not leader-eligible.",
                     start.members().stream().map(Node::id).toList());
         }
-        // A lost node may have had this node's address. If that address came first, Pekko would create a cluster.
+        // Omit this node's own address, at which a crashed node may still be listed. If a node is its own first seed
+        // node, Pekko creates a new cluster.
         List<Address> others = addresses.stream()
                 .filter(address -> !address.equals(cluster.selfAddress()))
                 .toList();
@@ -84,9 +85,9 @@ final class ClusterJoiner {
     }
 
     /**
-     * The bootstrap node reports ready before it creates the cluster. Creating a cluster cannot fail, but it cannot be
-     * undone either, and it starts the cluster singletons. In this order, a node that has lost the grant can still join
-     * its successor (B3).
+     * Reports ready before the cluster is created, and returns false if the grant was lost. Creating a Pekko cluster
+     * cannot fail, but it cannot be undone either, and it starts the cluster singletons. By reporting first, a node
+     * that has lost the grant can still join the cluster that another node creates (B3).
      */
     private boolean confirmGrant(ClusterStart start) throws InterruptedException {
         try {
@@ -119,8 +120,8 @@ final class ClusterJoiner {
     }
 
     /**
-     * Pekko cannot cancel an attempt to join. The attempt may therefore succeed after its epoch has ended, or reach
-     * another cluster that has taken over the address of a lost member.
+     * Throws if the node has ended up in the wrong cluster. Pekko cannot cancel an attempt to join, so an attempt may
+     * succeed after its epoch has ended, or reach another cluster that has taken over a lost member's address.
      */
     private static void requireCurrentCluster(boolean isCurrent) {
         if (!isCurrent) {

@@ -8,11 +8,11 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 
 /**
- * Reports this node to the gateway while it leads at least half of the members (L5). Pekko names a leader on each side
- * of a split, even on a single isolated node.
+ * Reports this node as the leader while Pekko names it as such, and it reaches at least half of the members (L5).
+ * Pekko's word alone is not enough, because it names a leader on each side of a split, even on an isolated node.
  */
 final class LeaderReporter extends AbstractActorWithTimers {
-    /** Pekko has no public event for a change of the members that have seen its state. */
+    /** The state is polled, because Pekko publishes no event when the set of members that have seen it changes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private static final String POLL = "poll";
@@ -51,7 +51,8 @@ final class LeaderReporter extends AbstractActorWithTimers {
                 || 2 * state.getUnreachable().size() > members) {
             member.clearLeaderReport();
         } else if (2 * state.getSeenBy().size() >= members) {
-            // An isolated node detects the loss of its peers one at a time, so reachability alone is not sufficient.
+            // Also require that half of the members have seen this node's state. An isolated node marks its peers as
+            // unreachable one at a time, so for a while it would still seem to have a majority.
             member.reportLeader(member.nodeId(), OptionalLong.empty());
         }
     }

@@ -17,13 +17,17 @@ public final class PeerTlsProvider implements SSLEngineProvider {
 
     /** Called by Pekko for {@code pekko.remote.artery.ssl.ssl-engine-provider}. Blocks if the node must enroll. */
     public PeerTlsProvider(ActorSystem system) {
-        // The extension starts later, and its client renews the files.
+        // Pekko needs TLS before the extension starts, so use a temporary client. The context keeps reading the files,
+        // which the extension's own client renews later.
         try (GatewayClient client = Membership.newClient(system)) {
             context = client.peerTls().sslContext();
         }
     }
 
-    /** Pekko starts its transport before any extension, so {@code peer-tls} can only check the transport's settings. */
+    /**
+     * Throws unless Artery is configured to use this provider. The setting {@code peer-tls} cannot install the provider
+     * itself, because Pekko starts its transport before any extension.
+     */
     static void requireInUse(ActorSystem system) {
         Config artery = system.settings().config().getConfig("pekko.remote.artery");
         String name = PeerTlsProvider.class.getName();

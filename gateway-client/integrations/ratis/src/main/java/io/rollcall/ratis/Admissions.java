@@ -82,8 +82,9 @@ final class Admissions {
     }
 
     /**
-     * Ratis adds a peer only after that peer has acknowledged an entry. If an attempt that timed out has already
-     * delivered the whole log, the next attempt waits until the application writes. An election also appends an entry.
+     * Makes the leader step down if the addition of a peer is stuck. Ratis adds a peer only after that peer has
+     * acknowledged a new log entry. If an earlier attempt has already delivered the whole log and then timed out, the
+     * next attempt waits until the application writes something. The election that follows appends such an entry.
      */
     void stepDownIfStalled(RaftServer.Division division) {
         long index = division.getRaftLog().getNextIndex() - 1;

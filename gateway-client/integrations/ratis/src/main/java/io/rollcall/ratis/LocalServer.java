@@ -90,7 +90,10 @@ final class LocalServer implements Closeable {
         return configured(server.getId()) != null;
     }
 
-    /** Also detects a removal in progress, because the leader does not send the final configuration to this peer. */
+    /**
+     * Returns whether this peer has been removed, or is being removed. The latter counts because the leader never sends
+     * the final configuration to a removed peer.
+     */
     boolean isRemoved() {
         return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                 .flatMap(role -> division.getRaftConf().getCurrentPeers(role).stream())
@@ -119,7 +122,10 @@ final class LocalServer implements Closeable {
         return info.isLeaderReady() && info.getCurrentTerm() == term ? OptionalLong.of(term) : OptionalLong.empty();
     }
 
-    /** Returns whether the server dials this peer at another address. If it has no address yet, it gets this one. */
+    /**
+     * Returns whether the peer's address differs from the one that the server dials. For a peer that the server does
+     * not know yet, this call records the address that it will dial.
+     */
     boolean hasMoved(RaftPeer peer) {
         RaftPeer configured = configured(peer.getId());
         String first =

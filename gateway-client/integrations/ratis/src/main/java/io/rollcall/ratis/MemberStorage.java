@@ -76,7 +76,7 @@ final class MemberStorage {
      * have registered, and so have replaced the running member.
      */
     static Closeable lock(Path directory) throws IOException {
-        // EpochFile refuses another user's directory if this process runs as root, so it precedes the first write.
+        // Create the EpochFile before writing anything, because it keeps root from using another user's directory.
         Path lockFile = EpochFile.in(directory).path().resolveSibling("rollcall-lock");
         Files.createDirectories(directory);
         FileChannel file = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -99,7 +99,8 @@ final class MemberStorage {
         if (epoch.isPresent()) {
             Path own = directory.resolve(
                     Peers.groupId(namespace, epoch.getAsLong()).getUuid().toString());
-            // A peer that has voted and then returns with an empty log could make the group lose committed entries.
+            // Refuse a member that has been ready but has lost its log. If it returned under the same peer id, its vote
+            // could make the group lose committed entries.
             require(
                     groups.remove(own) || !epochFile.hasBeenReady(),
                     "lacks " + own.getFileName() + ", the group of namespace " + namespace);

@@ -83,8 +83,8 @@ final class Membership implements Closeable {
     }
 
     /**
-     * Lets a reachable gateway refuse a member of an ended epoch before Ratis opens the storage (B7), and supply the
-     * current addresses.
+     * Waits up to ten seconds for the gateway. A reachable gateway can then refuse a member of an ended epoch before
+     * Ratis opens the storage (B7), and supplies the peers' current addresses.
      */
     private void awaitGatewayBriefly() throws InterruptedException {
         for (long polls = GATEWAY_TIMEOUT.dividedBy(POLL_INTERVAL); polls > 0; polls--) {
@@ -98,7 +98,10 @@ final class Membership implements Closeable {
         }
     }
 
-    /** With {@code when-empty}, the first full restart would end the epoch, and no member could open its log again. */
+    /**
+     * Refuses the bootstrap policy {@code when-empty}. Under that policy, the first restart of all members would end
+     * the epoch, and no member could open its log again.
+     */
     private void requirePolicyOnce() {
         try {
             String policy = gateway.stats().bootstrapPolicy();
@@ -124,7 +127,8 @@ final class Membership implements Closeable {
     void awaitReady() throws IOException, InterruptedException {
         boolean isNew = !storage.epochFile().hasBeenReady();
         if (isNew && !start.bootstrap()) {
-            // Metadata is fixed at registration, when the node did not know yet whether it would create a group.
+            // Register again, now with the metadata that requests admission. At its first registration, the node did
+            // not know yet whether it would create a group or join one.
             member.close();
             member =
                     gateway.join(Peers.describe(settings.address(), self.getId(), true), storage.epochFile(), listener);
@@ -213,7 +217,10 @@ final class Membership implements Closeable {
         }
     }
 
-    /** Only an operator may remove such a voter, because it may have lost nothing but the gateway. */
+    /**
+     * Warns about voters that are not active at the gateway. They are not removed automatically, because they may only
+     * have lost their connection to the gateway.
+     */
     private void warnAboutAbsentVoters(Node admitted, RaftGroup group) {
         List<RaftPeer> absent = new ArrayList<>(
                 Admissions.replace(group, admitted.id(), List.of()).getServersInNewConf());

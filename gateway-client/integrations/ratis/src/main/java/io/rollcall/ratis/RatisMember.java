@@ -219,7 +219,8 @@ public final class RatisMember implements Closeable {
     public void close() {
         closing.countDown();
         CompletableFuture<Void> done = stopped.exceptionally(alreadyLogged -> null);
-        // If Ratis cannot bind its port after a restart, it calls System.exit on the thread that completes the future.
+        // Limit the wait during a shutdown. If Ratis cannot bind its port after a restart, it calls System.exit on the
+        // thread that would complete this future, so a shutdown hook would wait forever.
         (Crashes.isShuttingDown() ? done.completeOnTimeout(null, MAX_SHUTDOWN_SECONDS, TimeUnit.SECONDS) : done).join();
     }
 }

@@ -45,7 +45,10 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
                 "one directory on a persistent disk");
     }
 
-    /** Checks for the method that {@link RecipientCheck} needs, because a fat jar does not keep Ratis's version. */
+    /**
+     * Throws if Ratis is too old. It looks for the method that {@link RecipientCheck} needs instead of a version
+     * number, because a fat jar does not preserve Ratis's version.
+     */
     private static void requireSupportedRatis() {
         try {
             var unused = GrpcConfigKeys.Server.class.getMethod("servicesCustomizer", Parameters.class);

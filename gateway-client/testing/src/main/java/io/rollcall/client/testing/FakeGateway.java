@@ -291,8 +291,8 @@ public final class FakeGateway implements AutoCloseable {
     }
 
     /**
-     * Starts each call immediately, and delays the callbacks that follow. gRPC delivers the request only after the call
-     * has started, so a delayed start could apply the delay twice.
+     * Returns the executor that applies {@link #delay} to a call. Its first task starts the call, and is not delayed.
+     * gRPC delivers the request only after that task, so delaying both would apply the delay twice.
      */
     private <Q, R> Executor delayingExecutor(ServerCall<Q, R> call, Metadata headers) {
         AtomicBoolean isStarting = new AtomicBoolean(true);

@@ -59,8 +59,8 @@ final class FakeNamespace {
     private FakeBootstrap bootstrap = FakeBootstrap.open(1);
     private boolean bootstrapsWhenEmpty;
     /**
-     * Whether watchers receive grants and confirmations, which only joining nodes need. Until such a node registers,
-     * each registration is exactly one change, so that tests can predict revisions.
+     * Whether watchers are notified of bootstrap grants and their confirmations. Only joining nodes need that, so it is
+     * off until one registers. Until then, each registration is exactly one change, and tests can predict revisions.
      */
     private boolean publishesGrants;
 
@@ -121,7 +121,10 @@ final class FakeNamespace {
         }
     }
 
-    /** Unlike a real gateway, probes only registered ports, and treats any new session of a node as its replacement. */
+    /**
+     * Implements {@code RequestEpoch} (B4). Unlike a real gateway, it has only the registered ports probed, and it
+     * forgets an expired member as soon as that node starts any new session.
+     */
     synchronized RequestEpochResponse requestEpoch(RequestEpochRequest request) {
         RequestEpochResponse.Builder reply = RequestEpochResponse.newBuilder();
         if (isLive(request.getNodeId(), request.getIncarnation()) && mayBootstrapAgain()) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The fake gateway's gRPC service. Each call is delegated to the {@link FakeNamespace}, unless a test has injected a
- * fault. All methods except ResetBootstrap are implemented.
+ * fault. ResetBootstrap and RecoverCluster are not implemented.
  */
 final class FakeService implements BindableService {
     private final FakeNamespace namespace;
