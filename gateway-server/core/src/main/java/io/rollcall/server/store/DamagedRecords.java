@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps the store of records, and decides what happens when a record cannot be read. Thread-safe.
+ * Wraps the {@link RecordStore}, and decides what happens when a stored record cannot be read. Thread-safe.
  *
  * <ul>
  *   <li>If the record belongs to a namespace, only that namespace stops being served. It cannot be served without the
@@ -66,7 +66,8 @@ public final class DamagedRecords implements RecordStore {
 
     /** Keeps an alarm active while a record that belongs to no namespace is known to be unreadable. */
     public void checkAlarm(Alarms alarms) {
-        // The keys are omitted, because those of sessions and API tokens are derived from secrets.
+        // The alarm names only the kinds of the damaged records. It omits their keys, because the keys of sessions and
+        // API tokens are derived from secrets.
         String kinds = gatewayWide.keySet().stream()
                 .map(id -> id.kind().name())
                 .distinct()
@@ -82,8 +83,8 @@ public final class DamagedRecords implements RecordStore {
     }
 
     /**
-     * Forgets a damaged gateway-wide record once its value has changed. If the new value is also unreadable, the code
-     * that parses it reports the record again.
+     * Stops reporting a gateway-wide record as damaged once it has been overwritten. If the new value is also
+     * unreadable, the code that parses it reports the record again.
      */
     private void forgetIfReplaced(Kind kind, String key, @Nullable String latest) {
         gatewayWide.computeIfPresent(new RecordId(kind, key), (id, damaged) -> damaged.equals(latest) ? damaged : null);
@@ -103,7 +104,10 @@ public final class DamagedRecords implements RecordStore {
         }
     }
 
-    /** Reports the known {@link #problems} to the listener, and then each further record that is quarantined. */
+    /**
+     * Registers a listener for damaged namespaces. The listener first receives the {@link #problems} that are already
+     * known, and later the namespace and the problem of each further damaged record.
+     */
     public void onQuarantine(BiConsumer<NamespaceName, String> listener) {
         onQuarantine = listener;
         problems().forEach(listener);
@@ -131,8 +135,8 @@ public final class DamagedRecords implements RecordStore {
     }
 
     /**
-     * Deletes a namespace's damaged records of the given kinds, except those that have been written again. The
-     * namespace remains marked as damaged.
+     * Deletes a namespace's damaged records of the given kinds. A record that was overwritten after its damage was
+     * found is kept. The namespace remains marked as damaged.
      */
     public void discard(NamespaceName namespace, Set<Kind> kinds) throws IOException {
         for (Change removal : removals.getOrDefault(namespace, Map.of()).values()) {
@@ -142,12 +146,12 @@ public final class DamagedRecords implements RecordStore {
         }
     }
 
-    /** Deletes all damaged records of a namespace. A record that has been written again is kept. */
+    /** Deletes all damaged records of a namespace, except those that were overwritten after their damage was found. */
     public void discardAll(NamespaceName namespace) throws IOException {
         discard(namespace, EnumSet.allOf(Kind.class));
     }
 
-    /** Ends the quarantine of a namespace that has been deleted. */
+    /** Stops treating a namespace as damaged. Call this method when the namespace has been deleted. */
     public void forget(NamespaceName namespace) {
         removals.remove(namespace);
         problems.remove(namespace);

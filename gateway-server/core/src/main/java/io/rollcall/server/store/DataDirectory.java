@@ -99,7 +99,8 @@ public final class DataDirectory implements AutoCloseable {
         if (!ROOT.equals(System.getProperty("user.name")) || !Files.exists(path)) {
             return;
         }
-        // The lock file identifies the gateway's user more reliably, because a mounted volume often belongs to root.
+        // Find the user as whom the gateway runs. Prefer the owner of the lock file to the owner of the directory,
+        // because a directory that is a mounted volume often belongs to root.
         Path lockFile = path.resolve(LOCK_FILE);
         String owner = Files.exists(lockFile, LinkOption.NOFOLLOW_LINKS)
                 ? Files.getOwner(lockFile, LinkOption.NOFOLLOW_LINKS).getName()
@@ -111,8 +112,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Checks that {@link #lock} could create or write to the directory, and logs the same warning. Opens no file, and
-     * ignores whether a gateway is using the directory.
+     * Checks that {@link #lock} could create or write to the directory, and warns if other users can access the
+     * directory. Opens no file, and ignores whether a gateway is using the directory.
      */
     public static void check(Path path) throws IOException {
         Path existing = path.toAbsolutePath();

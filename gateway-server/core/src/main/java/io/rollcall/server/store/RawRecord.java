@@ -20,7 +20,10 @@ public record RawRecord(String kind, String key, String json) {
         return hasKind(RecordStore.Kind.NAMESPACE) && json.contains("\"issued\":{");
     }
 
-    /** Returns whether this is a join token that the latest restore, or an earlier one, has revoked. */
+    /**
+     * Returns whether this record is a join token that was revoked automatically when a backup was restored or an etcd
+     * snapshot was adopted.
+     */
     public boolean isRevokedByRestore() {
         return hasKind(RecordStore.Kind.JOIN_TOKEN)
                 && json.contains("\"reason\":\"" + RestoreRecord.REVOCATION_REASON + "\"");

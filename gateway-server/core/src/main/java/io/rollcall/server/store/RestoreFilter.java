@@ -7,7 +7,7 @@ import java.util.List;
 @FunctionalInterface
 public interface RestoreFilter {
     /**
-     * Returns the records to store, which have the same keys.
+     * Returns the records to store in place of the given ones. Their values may differ, but their keys are the same.
      *
      * @param records all records of one or more kinds
      * @throws IOException if the records must not be restored; the message explains what to do

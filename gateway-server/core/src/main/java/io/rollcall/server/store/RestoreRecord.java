@@ -8,12 +8,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The latest restore of a backup, or adoption of an etcd snapshot. The names of the components are stored, so they must
- * not change.
+ * Describes the most recent restore of this store, either from a backup or by adopting an etcd snapshot. The names of
+ * the components are stored as JSON field names, so they must not change.
  *
  * @param registry the new registry id
  * @param user the operating system user who ran the restore
- * @param backupTime the time at which the backup was made, or the epoch for a snapshot
+ * @param backupTime the time at which the backup was made, or {@link Instant#EPOCH} for a snapshot
  * @param backupSha256 the SHA-256 hash of the backup file in hex, or empty for a snapshot
  */
 public record RestoreRecord(String registry, Instant time, String user, Instant backupTime, String backupSha256) {
@@ -28,7 +28,7 @@ public record RestoreRecord(String registry, Instant time, String user, Instant 
         return new RestoreRecord(RegistryIds.newId(random), now, user, backupTime, backupSha256);
     }
 
-    /** Returns empty if the store has never been restored. */
+    /** Returns the store's most recent restore, or empty if the store has never been restored. */
     public static Optional<RestoreRecord> find(RecordStore store) throws IOException {
         String json = store.get(RecordStore.Kind.RESTORE, KEY);
         return json == null

@@ -39,9 +39,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
 
     /**
-     * Limits the records of refusals that repeat for as long as a gateway is cut off from etcd. There are two kinds.
-     * The isolated gateway refuses the callers of all namespaces once it has missed a change, and the other gateways
-     * refuse its pings once its etcd lease has expired.
+     * Limits the audit records about two refusals that repeat for as long as one gateway is cut off from etcd. That
+     * gateway refuses the callers of all namespaces once it has missed a change. In addition, the other gateways refuse
+     * its pings once its etcd lease has expired.
      */
     private static final AuditRateLimiter.Budget OUTAGE_BUDGET =
             new AuditRateLimiter.Budget(10, 1.0 / 60, Duration.ofMinutes(1));
@@ -164,8 +164,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
      * failures are not logged, because they are not security decisions and often come from port scanners.
      *
      * <p>The logged event has no namespace field, because the namespace named in a refused certificate cannot be
-     * trusted. However, logging is rate-limited separately for each named namespace, and for certificates that its
-     * CA has signed. A flood of forged certificates therefore cannot suppress the events about signed certificates.
+     * trusted. The name is used only for rate limiting: each namespace has separate limits for certificates that its CA
+     * has signed and for those that may be forged. A flood of forged certificates therefore cannot suppress the events
+     * about signed certificates.
      */
     @Override
     public void handshakeFailed(HandshakeFailure failure) {
@@ -179,8 +180,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
                     new LastRefusal(
                             Stage.CERTIFICATE,
                             failure.reason(),
-                            // Hide the details of an unverified certificate. Its client chooses their text, and may
-                            // belong to another tenant.
+                            // The namespace's users will see this text, so omit the details unless the namespace's CA
+                            // has signed the certificate. Anyone, including another tenant, can forge a certificate
+                            // that names this node and put arbitrary text in it.
                             isSigned ? failure.detail() : "the gateway refused a certificate that names this node",
                             isSigned ? Evidence.SIGNED : Evidence.CLAIMED,
                             isSigned ? failure.address() : "",
@@ -212,13 +214,13 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     void refused(CallIdentity caller, String method, RefusedException refusal) {
         Refusal reason = refusal.refusal();
         counter(reason).increment();
-        // Remember why a registration was refused. SESSION_ENDED is left out, because it explains nothing: it only
-        // follows from a removal or from missed heartbeats.
+        // Remember why a registration was refused, so that users can see why a node is missing. Skip SESSION_ENDED,
+        // which is never the root cause: it only follows from a removal or from missed heartbeats.
         if (method.endsWith("/RegisterNode") && reason != Refusal.SESSION_ENDED) {
             remember(caller, refusal);
         }
-        // NOT_PERMITTED without a namespace comes from the peer port, which refuses a gateway whose etcd lease has
-        // expired.
+        // Both of these refusals indicate that a gateway is cut off from etcd. NOT_PERMITTED without a namespace comes
+        // from the peer port, which refuses a gateway whose etcd lease has expired.
         boolean isOutage =
                 reason == Refusal.GATEWAY_BEHIND || (reason == Refusal.NOT_PERMITTED && caller.namespace() == null);
         boolean isWithinBudget = isOutage

@@ -74,7 +74,10 @@ public final class Audit implements AutoCloseable {
     private final SharedTimer changeWriter = new SharedTimer("audit-changes");
     private final SharedTimer maintenance = new SharedTimer("audit-maintenance");
 
-    /** The database that this class has opened and must close, or null if the database is the embedded store's. */
+    /**
+     * The separate audit database, which this class has opened and must close. Null if the audit log is in the database
+     * of the embedded SQLite store, which closes that database itself.
+     */
     private final @Nullable Database ownDatabase;
 
     private @Nullable AuditStream stream;
@@ -140,8 +143,9 @@ public final class Audit implements AutoCloseable {
     }
 
     /**
-     * Starts to delete old records. Call this method once, after the {@link Tenants} have been loaded, because each
-     * tenant's share of the log depends on which namespaces it has.
+     * Starts the periodic deletion of old audit records. Call this method once, after the {@link Tenants} have been
+     * loaded. The log's size limit is divided among the tenants, so the deletion must know which tenant each namespace
+     * belongs to.
      */
     public void startRetention() {
         repeat(maintenance, RETENTION_PERIOD, () -> maintain(retention::enforce));
@@ -173,7 +177,10 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    /** Returns the writer, for events that have no listener here. */
+    /**
+     * Returns the audit log's writer, for callers that build their own events instead of using one of this class's
+     * listeners.
+     */
     public AuditTrail trail() {
         return trail;
     }
@@ -187,7 +194,10 @@ public final class Audit implements AutoCloseable {
         return reader;
     }
 
-    /** Returns the head of the latest checkpoint, in the form that {@code audit verify --head} accepts. */
+    /**
+     * Returns the number and hash of the audit log's latest checkpoint record, in the form that {@code audit verify
+     * --head} accepts.
+     */
     public String head() {
         return checkpoints.head().toString();
     }
@@ -198,9 +208,10 @@ public final class Audit implements AutoCloseable {
     }
 
     /**
-     * Starts to mark the log as unwritable whenever a write takes more than five seconds. Call this method only once.
+     * Enables a timeout of five seconds for writes to the audit log. When a write takes longer, the log is marked as
+     * unwritable. Call this method only once.
      *
-     * @return a replacement for {@link #changes} whose writes fail after that time
+     * @return a sink to use instead of {@link #changes}, whose writes fail when the timeout expires
      */
     public AuditSink limitWriteTime() {
         repeat(changeWriter, FlushMonitor.CHECK_INTERVAL, () -> {
@@ -256,7 +267,10 @@ public final class Audit implements AutoCloseable {
         return new ReloadAudit(trail, clock);
     }
 
-    /** Records the likely cause for nodes that were suspected or have failed. Never blocks. */
+    /**
+     * Records the likely reason why some nodes were suspected or have failed, such as expired or refused credentials.
+     * Never blocks.
+     */
     public void recordLockout(Lockout lockout) {
         List<Integer> nodes = lockout.nodes().stream().map(NodeId::value).toList();
         trail.enqueue(AuditEvent.of(clock.instant(), AuditEvent.Kind.LIKELY_CAUSE)

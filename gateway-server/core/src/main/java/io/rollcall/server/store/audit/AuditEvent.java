@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * {@value #MAX_STRING_LENGTH} characters and made {@link Printable}, because untrusted callers supply some of them.
  */
 public final class AuditEvent {
-    /** The scope of the events that no tenant may see. No namespace can have this name. */
+    /**
+     * The {@link #scope} of events that concern the whole gateway, which no tenant may see. No namespace can have this
+     * name.
+     */
     public static final String GATEWAY_SCOPE = "gateway";
 
     static final int MAX_STRING_LENGTH = 300;
@@ -57,13 +60,21 @@ public final class AuditEvent {
         NAMESPACE_CLOSED,
         /** The gateway started to delete a throwaway namespace, because it was idle. */
         NAMESPACE_IDLE,
-        /** A deleted namespace's nodes and history were erased. The event has the revisions that the erasure used. */
+        /**
+         * The nodes and history of a deleted namespace were erased. The event has the namespace revisions that the
+         * erasure itself consumed.
+         */
         NAMESPACE_ERASED,
         /** The audit log was found to be modified, corrupted or incomplete. */
         CHAIN_BROKEN,
-        /** The heads of all chains. */
+        /**
+         * A checkpoint, which lists the number and hash of the last record of every other hash chain in the audit log.
+         */
         CHECKPOINT,
-        /** Retention deleted the oldest records of the chain that contains this event. */
+        /**
+         * The oldest records of a hash chain were deleted because of the audit log's age or size limit. This event is
+         * appended to the same chain, to account for the missing records.
+         */
         RECORDS_DELETED,
         /** The audit log is writable again after a write failure. */
         RESUMED,
@@ -130,7 +141,10 @@ public final class AuditEvent {
         return RFC_3339.format(time);
     }
 
-    /** Assigns the event to a namespace's chain, and lets the namespace's users see it. Null has no effect. */
+    /**
+     * Stores the event in a namespace's hash chain, and lets the namespace's users see it. Does nothing if
+     * {@code namespace} is null.
+     */
     public AuditEvent in(@Nullable NamespaceName namespace) {
         return namespace == null
                 ? this
@@ -138,14 +152,17 @@ public final class AuditEvent {
     }
 
     /**
-     * Assigns the event to the chain of account changes. Tenants cannot add to that chain, so their events cannot push
-     * this one out of the log.
+     * Stores the event in the hash chain for account changes. Tenants cannot add records to that chain, so a flood of
+     * their events cannot cause this event to be deleted when the audit log reaches its size limit.
      */
     public AuditEvent inAccounts() {
         return inChain(Chain.ACCOUNTS);
     }
 
-    /** Assigns the event to a chain that counts toward a team's share of the log (I4). The team cannot see it. */
+    /**
+     * Stores the event in a team's hash chain, so that the event counts toward the team's share of the audit log's size
+     * limit (I4). This does not make the event visible to the team.
+     */
     public AuditEvent inTeam(String teamId) {
         return inChain(Chain.TEAM_PREFIX + teamId);
     }
@@ -155,7 +172,7 @@ public final class AuditEvent {
         return this;
     }
 
-    /** Lets a namespace's users see the event, regardless of its chain. */
+    /** Lets a namespace's users see the event, without changing the hash chain in which the event is stored. */
     AuditEvent showTo(@Nullable NamespaceName namespace) {
         visibleTo = namespace;
         return this;
@@ -239,9 +256,9 @@ public final class AuditEvent {
     }
 
     /**
-     * Returns whether the request was permitted. If a permitted request fails later, a second record with the reason
-     * FAILED corrects the first one. That record also counts as permitted, so that the two are listed in the same
-     * category.
+     * Returns whether the audited request was permitted, which is normally the case if the event has no reason. The
+     * exception is the reason FAILED, which marks the follow-up record for a permitted request that failed later. That
+     * record counts as permitted, so that the Events page lists it in the same category as the request.
      */
     private boolean isPermitted() {
         return !fields.containsKey("reason") || "FAILED".equals(fields.get("reason"));

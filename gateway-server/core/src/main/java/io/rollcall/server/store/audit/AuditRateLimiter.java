@@ -37,8 +37,8 @@ public final class AuditRateLimiter {
     }
 
     /**
-     * Returns the summarizer for repeated node registrations. These registrations are limited per time window, rather
-     * than by a token bucket like other events.
+     * Returns the object that combines a node's repeated registrations into summary records. Unlike other events, those
+     * registrations are limited per time window, and not by a token bucket.
      */
     RegistrationSummarizer registrations() {
         return registrations;
@@ -129,8 +129,8 @@ public final class AuditRateLimiter {
                     summaries.add(summary(key, limit.suppressed));
                     limit.suppressed = 0;
                 }
-                // Drop a full bucket, because its namespace or user may no longer exist. Nothing is lost, because a new
-                // bucket also starts full.
+                // Remove a token bucket that has refilled completely, because its namespace or user may no longer
+                // exist. This does not affect the rate limit, because a new bucket also starts full.
                 if (limit.suppressed == 0 && limit.bucket.getAvailableTokens() >= limit.burst) {
                     limit.isDropped = true;
                     limits.remove(key, limit);
@@ -143,8 +143,9 @@ public final class AuditRateLimiter {
 
     private AuditEvent summary(Key key, long suppressed) {
         AuditEvent summary = AuditEvent.of(clock.instant(), Kind.SUMMARY);
-        // Anyone can present a certificate that names a namespace. Summaries of refused certificates are therefore
-        // shown to that namespace but stored outside its chain, where they cannot push out its records.
+        // Anyone can present a forged certificate that names a namespace. The namespace's users see the summaries of
+        // refused certificates, but the summaries are not stored in the namespace's hash chain. There, they would use
+        // up the namespace's share of the log, and cause its own records to be deleted early.
         return (key.kind == Kind.CERTIFICATE_REFUSED ? summary.showTo(key.namespace) : summary.in(key.namespace))
                 .with("caller", key.caller)
                 .with("summarized_event", key.kind.logName())

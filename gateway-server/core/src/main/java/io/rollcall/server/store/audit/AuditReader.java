@@ -34,7 +34,10 @@ public final class AuditReader implements AutoCloseable {
     private static final String AFTER_ID = "WHERE id > ? ORDER BY id";
     private static final String IN_SCOPES = "scope IN " + Queries.LIST + " AND category IN " + Queries.LIST;
 
-    /** Finds the distinct scopes with one index lookup each, instead of scanning the index. */
+    /**
+     * Selects the distinct scopes, which are the namespaces that have records, plus the scope of the gateway itself.
+     * The query needs one index lookup per scope, instead of scanning the whole index.
+     */
     private static final String SELECT_SCOPES = """
             WITH RECURSIVE found (name) AS (
               SELECT min(scope) FROM audit_record WHERE category IS NOT NULL
@@ -44,8 +47,9 @@ public final class AuditReader implements AutoCloseable {
             ) SELECT name FROM found WHERE name IS NOT NULL""";
 
     /**
-     * Selects one page of the records that the Events page lists. SQLite stops reading a scope's part of the index as
-     * soon as the entries are too old to be in the result.
+     * Selects one page of records for the console's Events page. The index is ordered by time within each scope (a
+     * namespace or the gateway), so SQLite stops reading a scope as soon as its entries are too old to be in the
+     * result.
      */
     static final String SELECT_LISTED = "SELECT id, seq, text, scope, category, number FROM audit_record WHERE id IN"
             + " (SELECT id FROM audit_record WHERE " + IN_SCOPES
@@ -135,7 +139,10 @@ public final class AuditReader implements AutoCloseable {
         return batch("WHERE chain = ? ORDER BY seq LIMIT ?", chain, limit);
     }
 
-    /** Returns the record with the given head, or empty if that record is missing or was modified. */
+    /**
+     * Returns the record of a hash chain that has the number and hash in {@code head}, or empty if that record is
+     * missing or was modified.
+     */
     Optional<AuditRecord> find(String chain, ChainHead head) throws IOException {
         return batch("WHERE chain = ? AND seq = ? LIMIT 1", chain, head.seq()).stream()
                 .flatMap(row -> AuditRecord.parse(row.text()).stream())
@@ -151,24 +158,35 @@ public final class AuditReader implements AutoCloseable {
         return read(connection -> Queries.number(connection, "SELECT max(id) FROM audit_record"));
     }
 
-    /** Returns the disk space that the audit tables and their indexes occupy. Reads all other tables. */
+    /**
+     * Returns the disk space that the audit tables and their indexes occupy. This method reads all other tables of the
+     * database, because it subtracts their size from the total.
+     */
     long diskBytes() throws IOException {
         return read(connection -> Queries.number(connection, SELECT_DISK_BYTES));
     }
 
-    /** Returns the amount by which a chain's stored size exceeds the length of its records. Reads the whole chain. */
+    /**
+     * Returns by how many bytes the size that is stored for a hash chain exceeds the actual length of the chain's
+     * records. The two differ if someone has deleted records by hand. Reads the whole chain.
+     */
     long overstatedBytes(String chain) throws IOException {
         return read(connection -> Queries.number(connection, SELECT_OVERSTATED_BYTES, chain));
     }
 
-    /** Returns the scopes that have listed records. */
+    /**
+     * Returns the scopes (namespace names, or {@link AuditEvent#GATEWAY_SCOPE}) that have records on the Events page.
+     */
     public List<String> scopes() throws IOException {
         return read(connection -> Queries.strings(connection, SELECT_SCOPES));
     }
 
     /**
-     * Returns the newest listed records that precede a position, ordered by descending number and scope. The cost
-     * depends on the limit and on the number of scopes, but not on the size of the log.
+     * Returns one page of records for the console's Events page, newest first. Records are ordered by their
+     * {@link ListedRecord#number} and then by their scope, and the page starts with the first record that is older than
+     * the given {@code number} and {@code scope}.
+     *
+     * <p>The cost depends on the limit and on the number of scopes, but not on the size of the log.
      *
      * @param after only records with a higher number are returned
      */
@@ -181,7 +199,10 @@ public final class AuditReader implements AutoCloseable {
         return found;
     }
 
-    /** Returns the lowest number above {@code after} of a listed record in the scopes, or 0 if there is none. */
+    /**
+     * Returns the {@link ListedRecord#number} of the oldest record that the Events page lists for the given scopes, or
+     * 0 if there is none. Only numbers above {@code after} are considered.
+     */
     public long oldestListed(long after, Collection<String> scopes) throws IOException {
         return read(
                 connection -> Queries.number(connection, SELECT_OLDEST, scopes, EnumSet.allOf(Category.class), after));

@@ -48,7 +48,10 @@ record AuditRecord(long seq, String chain, String time, String event, String pre
             .build()
             .setCodec(JSON);
 
-    /** Formats the fields as the record that follows {@code before} in a chain. */
+    /**
+     * Returns the JSON text of a new record with the given fields. The record continues the hash chain {@code chain},
+     * whose last record is identified by {@code before}.
+     */
     static String format(String chain, ChainHead before, Map<String, Object> fields) throws IOException {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
@@ -100,12 +103,14 @@ record AuditRecord(long seq, String chain, String time, String event, String pre
         return new ChainHead(seq, hash);
     }
 
-    /** Returns the head that the chain had before this record, according to this record. */
+    /** Returns the number and hash of the preceding record in the hash chain, as this record states them. */
     ChainHead previousHead() {
         return new ChainHead(seq - 1, prev);
     }
 
-    /** Returns the heads that a checkpoint lists, by chain. */
+    /**
+     * Returns the last record's number and hash for each hash chain that this checkpoint record lists, by chain name.
+     */
     Map<String, ChainHead> checkpointHeads() throws IOException {
         Map<String, ChainHead> heads = new TreeMap<>();
         for (Map.Entry<String, JsonNode> head : json().path("heads").properties()) {

@@ -22,8 +22,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the oldest records of a chain when they expire, or when the log exceeds its size limit. The
- * {@link AuditShares} determine which chains lose records to the size limit.
+ * Deletes the oldest audit records when they expire, or when the log exceeds its size limit. The log consists of
+ * several hash chains, such as one per namespace. When the log is too large, {@link AuditShares} determines from which
+ * chains records are deleted.
  *
  * <p>Records are deleted in small transactions, so the registry's writer never waits long. Each transaction appends a
  * {@code records-deleted} record to the same chain. The verifier reports missing records as damage unless a record of
@@ -34,18 +35,27 @@ import org.jspecify.annotations.Nullable;
 final class AuditRetention {
     private static final int BATCH_SIZE = 256;
 
-    /** Expired records are deleted only this often, because each deletion adds a record. */
+    /**
+     * The longest interval between two deletions of expired records. They are not deleted continuously, because each
+     * deletion appends a record of its own to the log.
+     */
     private static final Duration MAX_EXPIRY_PERIOD = Duration.ofHours(1);
 
     private static final Duration MEASUREMENT_PERIOD = Duration.ofSeconds(10);
 
-    /** The largest ratio of disk space to record length. SQLite merges pages that are less than a third full. */
+    /**
+     * The upper bound on the disk space that the log uses per byte of record text. The ratio is bounded because SQLite
+     * merges pages that are less than a third full.
+     */
     private static final double MAX_OVERHEAD = 4;
 
     /** When the log is full, a twentieth of it is deleted to make room for new records, but at most this many bytes. */
     private static final long MAX_HEADROOM_BYTES = 1 << 20;
 
-    /** The fraction of the size limit above which an alarm is raised for each chain that exceeds its share. */
+    /**
+     * When the log has reached this fraction of its size limit, an alarm is raised for each hash chain that uses more
+     * than its share of the limit.
+     */
     private static final double ALARM_THRESHOLD = 0.9;
 
     private final AuditSettings settings;
@@ -60,8 +70,8 @@ final class AuditRetention {
     private double overhead = 1;
 
     /**
-     * The ID of the last record at a check that found the log far below its size limit, or -1. Until another record is
-     * added, the size does not need to be checked again.
+     * The ID of the log's newest record when a check last found the log far below its size limit, or -1. While the
+     * newest record still has this ID, the log has not grown, and the check can be skipped.
      */
     private long settledId = -1;
 
@@ -120,7 +130,10 @@ final class AuditRetention {
         }
     }
 
-    /** Returns the total length of records that fits into the size limit, with their indexes and unused page space. */
+    /**
+     * Returns how many bytes of record text fit within the log's size limit. The result is lower than the limit,
+     * because indexes and partly filled pages also take disk space.
+     */
     private long budget(long totalBytes) throws IOException {
         if (totalBytes * MAX_OVERHEAD > settings.maxBytes() && hasElapsed(MEASUREMENT_PERIOD, measuredAt)) {
             overhead = Math.max(1, Math.min(MAX_OVERHEAD, (double) reader.diskBytes() / totalBytes));
@@ -130,8 +143,8 @@ final class AuditRetention {
     }
 
     /**
-     * Deletes records until their total length is at most {@code target}. Each deletion adds a record of its own, so
-     * this may have to go through the chains several times.
+     * Deletes the oldest audit records until the total length of the remaining ones is at most {@code target}. Each
+     * deletion appends a record of its own, so this method may have to visit each hash chain several times.
      */
     private void shrinkTo(long target) throws IOException {
         for (boolean hasDeleted = true; hasDeleted; ) {
@@ -146,12 +159,15 @@ final class AuditRetention {
         }
     }
 
-    /** Repeats {@link #deleteBatch} until it has freed enough or finds nothing, and returns the freed bytes. */
+    /**
+     * Deletes a hash chain's oldest records in batches, until {@code wantedBytes} have been freed or nothing more may
+     * be deleted. Returns the number of freed bytes.
+     */
     private long deleteOldest(Chain chain, String reason, @Nullable Instant before, long wantedBytes)
             throws IOException {
         long freed = 0;
-        // Every deleted namespace eventually leaves an emptied chain behind. There can be many of them, so skip them
-        // without querying the database.
+        // The hash chain of a deleted namespace remains after all of its events have expired. There can be many of
+        // these empty chains, so skip them without querying the database.
         Optional<Chain> remaining = chain.isEmptied() ? Optional.empty() : Optional.of(chain);
         while (remaining.isPresent() && freed < wantedBytes) {
             remaining = deleteBatch(remaining.get(), reason, before, wantedBytes - freed);
@@ -163,8 +179,8 @@ final class AuditRetention {
     }
 
     /**
-     * Deletes one batch of a chain's oldest records. Damaged records are reported first, because their deletion would
-     * hide the damage from the verifier.
+     * Deletes one batch of a hash chain's oldest records. If any of them is missing or was modified, this method
+     * reports the damage first, because {@code audit verify} could no longer find it after the deletion.
      *
      * @param before the time of the oldest record to keep, or null to delete records of any age
      * @param wantedBytes the total length after which no further records are deleted
@@ -184,7 +200,7 @@ final class AuditRetention {
                 break;
             }
             batch.add(row);
-            // The record of an earlier deletion frees no space, because the record of this deletion replaces it.
+            // Deleting an earlier records-deleted record frees no space, because this deletion appends a new one.
             freedBytes += record != null && record.hasKind(Kind.RECORDS_DELETED)
                     ? 0
                     : row.text().length();
@@ -213,7 +229,10 @@ final class AuditRetention {
         return Optional.of(chain.afterDeleting(last.seq(), bytes));
     }
 
-    /** Returns whether the batch has valid records that continue from the chain's last deleted record. */
+    /**
+     * Returns whether the records in {@code batch} have valid hashes, and follow the hash chain's last deleted record
+     * without a gap.
+     */
     private static boolean isIntact(Chain chain, List<AuditReader.Row> batch) {
         long seq = chain.deletedSeq();
         String previousHash = null;
@@ -238,8 +257,9 @@ final class AuditRetention {
     }
 
     /**
-     * Raises an alarm for each chain that exceeds its share, and clears the other alarms of this type. The text omits
-     * the size of a share, because a tenant could compute the number of namespaces from it (I1).
+     * Raises an alarm for each hash chain that uses more than its share of the log's size limit, and clears the alarms
+     * of all other chains. The alarm does not state the size of a share, because a tenant could compute the number of
+     * namespaces from it (I1).
      */
     private void updateAlarms(List<Excess> overShare) {
         Set<Subject> current = new HashSet<>();

@@ -12,17 +12,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Divides the audit log's space equally among the tenants, and a team's share equally among its namespaces (I4).
+ * Decides whose audit records are deleted when the audit log reaches its size limit. Each namespace's records form a
+ * separate hash {@link Chain}. Every tenant gets an equal share of the limit, and a team's share is divided equally
+ * among its namespaces (I4).
  *
- * <p>Deleted namespaces keep their records. If each of them had a share, many short-lived namespaces would push out the
- * records of long-lived ones. All deleted namespaces of a team therefore count as one namespace, and all deleted
- * namespaces without a team count as one tenant.
+ * <p>The audit records of a deleted namespace are kept. If each deleted namespace had its own share, many short-lived
+ * namespaces would leave little space for the long-lived ones. All deleted namespaces of a team therefore count as one
+ * namespace, and all deleted namespaces without a team count as one tenant.
  *
- * <p>Tenants and namespaces may also use space that others leave unused. A chain loses no records to the size limit
- * while it, or its team, is within its share.
+ * <p>Tenants and namespaces may also use space that others leave unused. The size limit never causes records to be
+ * deleted from a chain that is within its share, or whose team is within the team's share.
  */
 final class AuditShares {
-    /** Checkpoints grow with the number of chains, so their share is this fixed fraction of the size limit. */
+    /**
+     * The share of the audit log's size limit that checkpoint records get. They do not get an equal share like a
+     * tenant, because each checkpoint lists every hash chain, and so grows with the number of namespaces.
+     */
     private static final double CHECKPOINT_SHARE = 0.1;
 
     private static final Tenant DELETED = Tenant.single("(deleted)");
@@ -30,7 +35,7 @@ final class AuditShares {
     private final Tenants tenants;
 
     /**
-     * A chain that exceeds its share.
+     * An audit hash chain that uses more than its share of the log's size limit.
      *
      * @param bytes the amount that may be deleted from the chain. It is 0 if deleting from the team's larger chains is
      *     enough to bring the team within its share.
@@ -38,14 +43,20 @@ final class AuditShares {
      */
     record Excess(Chain chain, long bytes, boolean isDeleted) {}
 
-    /** Chains that have one share together. */
+    /**
+     * Audit hash chains that are limited together, such as those of one team. Together they may use {@code share}
+     * bytes, and up to {@code excess} bytes may be deleted from them.
+     */
     private record Group(List<Chain> chains, long share, long excess) {}
 
     AuditShares(Tenants tenants) {
         this.tenants = tenants;
     }
 
-    /** Returns the chains that exceed their share of the budget, those of the tenant with the largest excess first. */
+    /**
+     * Returns the audit hash chains from which records may be deleted to fit the log into {@code budget} bytes. The
+     * chains of the tenant that exceeds its share by the most come first.
+     */
     List<Excess> exceeded(Collection<Chain> chains, long budget) {
         List<Chain> checkpoints = new ArrayList<>();
         List<Chain> others = new ArrayList<>();
@@ -73,9 +84,12 @@ final class AuditShares {
     }
 
     /**
-     * Splits a group of chains into parts with equal shares, and returns the parts that exceed their share, largest
-     * first. The excess of each part is capped, so that the parts together lose no more than the excess of the whole
-     * group.
+     * Divides the space that a group of audit hash chains may use equally among the group's parts, such as a team's
+     * space among its namespaces. Returns the parts that use more than their share, largest first.
+     *
+     * <p>A part's {@code excess} is the number of bytes of old records that may be deleted from it. A part may borrow
+     * the space that other parts leave unused, so the returned excesses add up to no more than the excess of
+     * {@code whole}.
      *
      * @param key maps a chain's name to the part that the chain belongs to
      */

@@ -45,7 +45,8 @@ public record AuditSource(Path path) {
     /** Passes all records to the consumer, in the order in which they were written. The gateway may be running. */
     public void forEach(TextConsumer consumer) throws IOException {
         Path file = Files.isDirectory(path) ? activeDatabase() : path;
-        // Do not read the file to find its type. Closing it would release the locks that SQLite holds in this process.
+        // Recognize a database by its file name, without opening the file. Closing any descriptor of the file would
+        // release the POSIX locks that SQLite holds on it in this process.
         if (String.valueOf(file.getFileName()).endsWith(".db")) {
             try (AuditReader reader = new AuditReader(file)) {
                 reader.forEachAfter(Long.MIN_VALUE, row -> consumer.accept(row.text()));
@@ -69,7 +70,10 @@ public record AuditSource(Path path) {
                 .isPresent();
     }
 
-    /** Returns the database that the gateway wrote to last. A directory has two if its store was changed. */
+    /**
+     * Returns the database in the data directory to which the gateway last wrote its audit log. The directory has two
+     * databases if the gateway was switched between SQLite and another store.
+     */
     private Path activeDatabase() throws IOException {
         Optional<HeadFile> head = HeadFile.read(path);
         String fallback = Files.exists(path.resolve(AuditDatabase.FILE)) ? AuditDatabase.FILE : SqliteStore.FILE;
@@ -81,8 +85,9 @@ public record AuditSource(Path path) {
     }
 
     /**
-     * Writes the original text of the matching records, in order. Text that is not a valid record has no known time or
-     * chain. It is exported whenever all chains are, so that the export does not hide damage.
+     * Writes the original text of the matching audit records, in order. A damaged record that cannot be parsed has no
+     * known time or hash chain. If {@code chain} is empty, damaged records are exported regardless of {@code start}, so
+     * that the export does not hide the damage.
      *
      * @param chain the namespace or other chain to export, or empty for all
      * @param start the time of the oldest records to export

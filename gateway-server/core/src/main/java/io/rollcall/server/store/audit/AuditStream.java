@@ -39,8 +39,9 @@ final class AuditStream implements AutoCloseable {
     private volatile long position;
 
     /**
-     * Creates the stream. Call this constructor before the gateway's startup is recorded. If there is no saved
-     * position, the stream begins at the log's current end, and would miss an earlier startup record.
+     * Creates the stream. Call this constructor before the gateway writes its startup record to the audit log. When
+     * streaming is first enabled, the stream begins at the log's current end, so it would skip a startup record that
+     * was already written.
      *
      * @param closeTimeout how long {@link #close} waits for the remaining records to be copied
      */
@@ -102,7 +103,10 @@ final class AuditStream implements AutoCloseable {
         }
     }
 
-    /** Overwrites the file in place with a number of fixed width, so that a crash cannot leave the file empty. */
+    /**
+     * Saves the ID of the last record that was copied to standard output. The ID has a fixed width and overwrites the
+     * file in place, so that a crash cannot leave the file empty.
+     */
     private synchronized void savePosition() throws IOException {
         Files.writeString(positionFile, String.format(Locale.ROOT, "%018d\n", position), StandardOpenOption.WRITE);
     }

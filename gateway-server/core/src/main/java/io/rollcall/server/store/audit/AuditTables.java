@@ -34,7 +34,10 @@ final class AuditTables {
     private final PreparedStatement putChain;
     private final Map<String, Chain> chains;
 
-    /** The number of the last event in each scope. A scope is loaded when it is first used. */
+    /**
+     * The latest result of {@link #number} for each scope (a namespace or the gateway). An entry is loaded from the
+     * database when the scope is first used.
+     */
     private final Map<String, Long> lastNumbers = new HashMap<>();
 
     private long lastId;
@@ -95,8 +98,9 @@ final class AuditTables {
     }
 
     /**
-     * Returns the event's time in microseconds, raised if necessary so that the numbers of a scope strictly increase.
-     * The number depends on no other scope, so it reveals nothing about other tenants (I1).
+     * Returns the number by which the Events page orders an event. It is the event's time in microseconds, raised if
+     * necessary to exceed the previous number in the same scope (a namespace or the gateway). Unlike a global counter,
+     * the number reveals nothing about the activity of other tenants (I1).
      */
     private long number(AuditEvent event) throws SQLException {
         Long last = lastNumbers.get(event.scope());
@@ -112,7 +116,10 @@ final class AuditTables {
         return number;
     }
 
-    /** Deletes the oldest records of a chain. The same transaction must then append the record of the deletion. */
+    /**
+     * Deletes a hash chain's records up to {@code lastSeq}. The caller must append a {@code records-deleted} record in
+     * the same transaction.
+     */
     void delete(String chain, long lastSeq, long bytes) throws SQLException {
         Queries.execute(connection, "DELETE FROM audit_record WHERE chain = ? AND seq <= ?", chain, lastSeq);
         chains.put(chain, chains.computeIfAbsent(chain, Chain::empty).afterDeleting(lastSeq, bytes));

@@ -78,18 +78,18 @@ public final class AuditTrail {
     private volatile @Nullable Instant failingSince;
     private volatile Instant failedAt = Instant.EPOCH;
 
-    /** The records of the last {@link #recordUnconfirmed} call. */
+    /** The IDs of the audit records that the last {@link #recordUnconfirmed} call wrote. */
     private IdRange lastChanges = IdRange.NONE;
 
     /**
-     * The records whose changes have not been committed yet. Equal to {@link #lastChanges} until the commit has
-     * completed, and empty afterward.
+     * The IDs of the audit records that describe registry changes whose commit is still in progress. The range equals
+     * {@link #lastChanges} during the commit, and is empty afterward.
      */
     private volatile IdRange unconfirmed = IdRange.NONE;
 
     /**
-     * The records of the last changes that failed to commit. {@code isRetractedListed} is true until the next write has
-     * removed them from the Events page.
+     * The IDs of the audit records that describe the most recent registry changes that failed to commit. The next write
+     * removes those records from the Events page, and {@code isRetractedListed} is true until then.
      */
     private volatile IdRange retracted = IdRange.NONE;
 
@@ -140,8 +140,9 @@ public final class AuditTrail {
     }
 
     /**
-     * Like {@link #record}, for changes that another store will commit afterward. The records are {@linkplain
-     * #isUncommitted uncommitted} until {@link #confirm} is called.
+     * Like {@link #record}, for events that describe registry changes that a separate store, such as etcd, will commit
+     * afterward. The records are {@linkplain #isUncommitted hidden from the Events page} until {@link #confirm} is
+     * called.
      */
     List<Position> recordUnconfirmed(List<AuditEvent> events) throws IOException {
         if (events.isEmpty() && isWritable()) {
@@ -149,7 +150,7 @@ public final class AuditTrail {
         }
         lock.lock();
         try {
-            // Set the range inside the transaction, before any reader can see the records.
+            // Mark the new records as unconfirmed inside the transaction, so that no reader can see them unmarked.
             return write(
                     events,
                     records -> database.commit(both(records, connection -> {
@@ -183,18 +184,27 @@ public final class AuditTrail {
         }
     }
 
-    /** Returns whether a listed record describes a change that has not been committed, and must stay hidden (D2). */
+    /**
+     * Returns whether an audit record describes a registry change that has not been committed. The Events page must
+     * hide that record, because no change may be visible before it is durable (D2).
+     */
     public boolean isUncommitted(ListedRecord record) {
         return unconfirmed.contains(record.id()) || retracted.contains(record.id());
     }
 
-    /** Writes a checkpoint with the heads of all chains, and returns when it is durable. */
+    /**
+     * Writes a checkpoint, which is a record with the number and hash of every other hash chain's last record. Returns
+     * when the checkpoint is durable.
+     */
     Position checkpoint() throws IOException {
         AuditEvent checkpoint = AuditEvent.of(clock.instant(), Kind.CHECKPOINT).inChain(Chain.CHECKPOINTS);
         return write(List.of(checkpoint), database::commit).get(0);
     }
 
-    /** Deletes the oldest records of a chain, in the same transaction as the record of that deletion. */
+    /**
+     * Deletes a hash chain's records up to {@code lastSeq}, and appends the event {@code deletion} in the same
+     * transaction.
+     */
     void delete(AuditEvent deletion, long lastSeq, long bytes) throws IOException {
         Work delete = connection -> tables(connection).delete(deletion.chain(), lastSeq, bytes);
         write(List.of(deletion), records -> database.commitWithoutSync(both(delete, records)));
@@ -211,7 +221,10 @@ public final class AuditTrail {
         }
     }
 
-    /** Writes the queued events. Waits for the disk without holding the lock, so changes are not delayed. */
+    /**
+     * Writes the queued events, and makes them durable. This method releases the lock before it waits for the disk, so
+     * that it does not delay the commits of registry changes.
+     */
     void flush() throws IOException {
         probe();
         boolean hasWritten = writeQueued();
@@ -332,7 +345,8 @@ public final class AuditTrail {
         }
         for (AuditEvent event : written) {
             if (event.kind() != Kind.CHANGE && event.kind() != Kind.CHECKPOINT) {
-                // The transaction has committed, so the caller must not see a failure.
+                // Do not propagate an exception from the listener. The event has already been committed, so the caller
+                // must not conclude that its write has failed.
                 CatchAll.failureOf(() -> listener.accept(event.visibleTo()))
                         .ifPresent(failure -> log.error("a listener for audit events failed", failure));
             }

@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state of one hash chain, as stored in the table {@code audit_chain}. Each namespace has a chain with its own
- * name, so that its oldest records can be deleted without affecting another tenant. The names of the other chains start
- * with an underscore, which no namespace name contains.
+ * The state of one of the audit log's hash chains, as stored in the table {@code audit_chain}. A hash chain is a
+ * sequence of records in which each record contains the hash of the previous one.
+ *
+ * <p>Each namespace has its own chain, named after the namespace, so that its oldest records can be deleted without
+ * affecting another tenant. The names of the other chains start with an underscore, which no namespace name contains.
  *
  * @param deletedSeq the number of the last record that retention has deleted, or 0 if there is none
  * @param bytes the total length of the chain's remaining records
@@ -20,7 +22,10 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
     /** The chain of restores, and of administrators' changes to accounts and API tokens. No tenant can add to it. */
     static final String ACCOUNTS = "_accounts";
 
-    /** The chain of checkpoints, each of which lists the heads of all other chains. */
+    /**
+     * The name of the hash chain that holds the checkpoints. A checkpoint lists the number and hash of the last record
+     * of every other chain.
+     */
     static final String CHECKPOINTS = "_checkpoints";
 
     /**
@@ -53,7 +58,10 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
         return chains.stream().mapToLong(Chain::bytes).sum();
     }
 
-    /** Returns whether retention has left only the record of its own deletion. */
+    /**
+     * Returns whether all events of this chain have been deleted, so that it holds only the record of the last
+     * deletion.
+     */
     boolean isEmptied() {
         return deletedSeq > 0 && head.seq() == deletedSeq + 1;
     }

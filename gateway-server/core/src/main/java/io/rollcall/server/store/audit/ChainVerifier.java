@@ -46,7 +46,10 @@ final class ChainVerifier {
         this.isTail = isTail;
     }
 
-    /** Returns a verifier for the last records of a log, among which a chain may start with any record. */
+    /**
+     * Returns a verifier that receives only the newest records of an audit log. It does not report the records before
+     * the first one that it receives of each hash chain as missing.
+     */
     static ChainVerifier ofTail() {
         return new ChainVerifier(null, true);
     }
@@ -54,12 +57,17 @@ final class ChainVerifier {
     private static final class ChainState {
         private ChainHead head = ChainHead.NONE;
 
-        /** The first record after the latest gap, and the number of records from there on. */
+        /**
+         * The hash chain's first record after its latest gap. {@code records} counts the chain's records from that one
+         * on.
+         */
         private @Nullable AuditRecord first;
 
         private long records;
 
-        /** A warning about the latest damage that the gateway has recorded in this chain. */
+        /**
+         * A warning that describes the latest {@code chain-broken} record in this hash chain, or null if there is none.
+         */
         private @Nullable String warning;
 
         /**
@@ -117,8 +125,9 @@ final class ChainVerifier {
     }
 
     /**
-     * Checks that a chain has the head that the record {@code witness} states. If the chain has not reached that head,
-     * the records up to it are noted as a gap.
+     * Checks that the last record read from a hash chain has the number and hash in {@code expected}. That value comes
+     * from {@code witness}, which is the chain's next record or a checkpoint. If {@code expected} has a higher number,
+     * the records in between are missing, and are noted as a gap.
      */
     private ChainState advance(String name, ChainHead expected, AuditRecord witness) {
         boolean isStartOfTail = isTail && !chains.containsKey(name);
@@ -133,8 +142,10 @@ final class ChainVerifier {
                 chain.missingFrom = chain.head.seq() + 1;
             }
             chain.missingTo = expected;
-            // Report the chain as starting after the gap. An attacker could forge a deletion but leave the oldest
-            // records in place, and the chain would then appear to be complete.
+            // Restart the count, so that the report shows the chain as beginning after the gap. An attacker could
+            // remove records from the middle of the chain, forge a records-deleted record for them, and leave the
+            // oldest records in place. If the report began at those oldest records, the chain would appear to be
+            // complete.
             chain.first = null;
             chain.records = 0;
         }
@@ -195,8 +206,9 @@ final class ChainVerifier {
     }
 
     /**
-     * Returns a sentence for each chain that states where its unbroken history begins. A warning follows if the gateway
-     * has recorded damage, because retention or a new log may have removed all other evidence of that damage.
+     * Returns one sentence for each hash chain, which states from which record on the chain has no gaps. If the chain
+     * contains a {@code chain-broken} record, a warning follows the sentence. That record may be the only remaining
+     * evidence of the damage, because the damaged records may since have been deleted.
      */
     List<String> summaries() {
         List<String> summaries = new ArrayList<>();

@@ -49,10 +49,13 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     private final Clock clock;
     private final boolean isInStoreTransaction;
 
-    /** The records that the embedded store's next commit will include. */
+    /** The audit events that will be written in the same transaction as the embedded SQLite store's next commit. */
     private List<AuditEvent> staged = List.of();
 
-    /** The records of the latest commit to another store, by namespace. */
+    /**
+     * For each namespace, the numbers of the audit records that describe the latest commit. Used only if the registry
+     * is not in the embedded SQLite store, so that the commit can fail after its records were written.
+     */
     private final Map<String, SeqRange> uncommitted = new ConcurrentSkipListMap<>();
 
     /**

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes checkpoints, and publishes the head of the latest one. A checkpoint lists the heads of all chains, so this one
- * head is enough to prove later that no chain was truncated, rewritten or removed.
+ * Writes the audit log's checkpoints, and publishes the number and hash of the latest one. A checkpoint is a record
+ * that lists the hash of the last record of every hash chain. An operator who keeps a checkpoint's hash can therefore
+ * prove later that no chain was truncated, rewritten or removed.
  *
  * <p>Before each checkpoint, a quick check looks for damage at the ends of the chains. Only {@link ChainVerifier} reads
  * the whole log. Used by one thread at a time, except for {@link #head}.
@@ -91,7 +92,8 @@ final class Checkpoints {
         Position checkpoint = trail.checkpoint();
         lastId = checkpoint.id();
         head = checkpoint.head();
-        // The first checkpoint of a new log covers nothing but this startup.
+        // Log the checkpoint's hash, so that an operator can verify the audit log against it later. Skip the first
+        // checkpoint of a new audit log, which covers only this startup.
         if (head.seq() > 1) {
             log.info(
                     "audit log: head {} (pass it to 'rollcall-gateway audit verify --head' to detect truncation)",
@@ -106,8 +108,8 @@ final class Checkpoints {
      */
     private Map<String, String> checkHeads() throws IOException {
         Map<String, Chain> chains = reader.chains();
-        // Use a set to avoid checking a head twice. A chain without new records still has the head that the checkpoint
-        // lists.
+        // Use a set to avoid checking a record twice. If a hash chain has not grown since the checkpoint, its last
+        // record is also the one that the checkpoint lists.
         Set<Map.Entry<String, ChainHead>> expected = new LinkedHashSet<>(List.of(Map.entry(Chain.CHECKPOINTS, head)));
         Optional<AuditRecord> checkpoint = reader.find(Chain.CHECKPOINTS, head);
         if (checkpoint.isPresent()) {
@@ -154,8 +156,8 @@ final class Checkpoints {
     }
 
     /**
-     * Records damage in the affected chain, and raises the alarm. The alarm stays active until the gateway restarts,
-     * because missing records cannot be recovered.
+     * Appends a {@code chain-broken} record to a damaged hash chain, and raises an alarm. The alarm stays active until
+     * the gateway restarts, because missing records cannot be recovered.
      */
     void reportDamage(String chain, String problem) {
         trail.enqueueGuaranteed(List.of(

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Detects that the periodic flush of the audit log hangs. This reveals a hanging disk before a change has to wait for
- * that disk. Like the watchdog, the monitor counts checks instead of elapsed time, so it does not mistake a pause of
- * the whole process for a hang.
+ * Detects that the periodic flush of the audit log hangs. The gateway thus learns of a hanging disk before a registry
+ * change gets stuck on it. The monitor counts its own checks instead of measuring elapsed time, so it does not mistake
+ * a pause of the whole process for a hang.
  */
 final class FlushMonitor {
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);

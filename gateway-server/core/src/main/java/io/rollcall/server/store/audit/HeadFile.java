@@ -12,7 +12,8 @@ import java.util.Set;
 
 /**
  * The content of the file {@code audit.head} in the data directory, such as {@code registry.db 17:9f2c…}. The file
- * outlives the database that it names, so a startup notices when the log was deleted or replaced by a backup.
+ * holds the number and hash of the audit log's latest checkpoint outside the database. If the database is deleted or
+ * replaced by an older copy, the next startup notices that the checkpoint is missing.
  *
  * @param database the name of the database that holds the log
  * @param head the latest checkpoint

@@ -12,8 +12,9 @@ public final class RestoreAudit {
     private RestoreAudit() {}
 
     /**
-     * Returns the event that records a restore. A restore replaces the accounts, so the event goes into the chain of
-     * account changes, from which no client can push it out.
+     * Returns the audit event that records a restore. A restore replaces the accounts, so the event goes into the hash
+     * chain for account changes. Tenants cannot add to that chain, so a flood of their events cannot cause this event
+     * to be deleted early.
      */
     public static AuditEvent event(RestoreRecord restore, List<RawRecord> records, Instant now) {
         long revoked = records.stream().filter(RawRecord::isRevokedByRestore).count();
@@ -27,7 +28,7 @@ public final class RestoreAudit {
                 .with("backup_sha256", restore.backupSha256());
     }
 
-    /** Returns the statements that append the event to the log in a restored database. */
+    /** Returns the SQL statements that record a restore in the audit log of the newly restored database. */
     public static Database.Work append(RestoreRecord restore, List<RawRecord> records) {
         return connection -> new AuditTables(connection).append(List.of(event(restore, records, restore.time())));
     }

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  * instead of blocking the caller. In a gateway cluster, the registry's writer thread must not stay blocked, because
  * that thread also hands over slots and applies the commits of other gateways.
  *
- * <p>A write that has timed out cannot be canceled. Until it completes, further writes fail immediately. If that write
- * records registry changes, it is followed by a retraction, because the changes were never committed.
+ * <p>A write that has timed out cannot be canceled. Until it completes, further writes fail immediately. The late write
+ * may log registry changes that were never committed, so a {@code not-committed} record then follows it.
  *
  * <p>Used only by the registry's writer thread.
  */

@@ -103,7 +103,8 @@ final class BackupArchive {
     }
 
     private static Manifest unpack(byte[] zip, Path database, String name) throws IOException {
-        // ZipInputStream never reads the end of the file, so it would not notice every truncation.
+        // Check that the file ends with ZIP's end record. ZipInputStream never reads that record, so it would accept
+        // some truncated files.
         int end = Math.max(0, zip.length - ZIP_END_RECORD_BYTES);
         if (!startsWith(Arrays.copyOfRange(zip, end, zip.length), ZIP_END)) {
             throw unusable(name, "it is truncated, or has extra data at its end", null);

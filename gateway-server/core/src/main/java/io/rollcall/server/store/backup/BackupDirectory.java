@@ -19,9 +19,9 @@ import java.util.stream.Stream;
  * Names and prunes the scheduled backups of one registry, such as {@code backup-2030-01-02T030405Z-REGISTRY.zip}. The
  * names sort by time.
  *
- * <p>A gateway that has lost its data starts with an empty registry, which has a new ID. Each name includes the
- * registry's ID, so that the backups of the empty registry never replace the ones from which the gateway must be
- * restored.
+ * <p>A gateway that has lost its data starts with an empty registry, which has a new ID. Its new, empty backups must
+ * not cause the old ones to be pruned, because those are needed for the restore. Each name therefore includes the
+ * registry's ID, and only files with the current ID are pruned.
  */
 public record BackupDirectory(Path path, String registryId) {
     private static final DateTimeFormatter TIME =
@@ -42,8 +42,8 @@ public record BackupDirectory(Path path, String registryId) {
     }
 
     /**
-     * Deletes the oldest backups, and the remains of interrupted ones. Ignores the files that are dated after the latest
-     * backup, which exist if the clock was once wrong.
+     * Deletes the oldest backups, and the partial files that interrupted backups have left. Files whose names have a
+     * later date than {@code latest} are ignored. They exist if the clock was once set too far ahead.
      *
      * @param latest the undamaged backup that was just written
      * @param keep the number of backups that remain, including the latest one; at least 1

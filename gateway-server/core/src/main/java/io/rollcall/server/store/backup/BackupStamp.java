@@ -13,8 +13,9 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
 /**
- * The file in the data directory that holds the time of the last undamaged backup. The backup command writes it, and
- * the gateway reports it. It is not in the store, because a backup only reads the store. Thread-safe.
+ * The file in the data directory that holds the time of the last undamaged backup. The backup command writes the file,
+ * and the gateway reads it to report the backup's age. The time is not kept in the store, because the backup command
+ * never writes to the store. Thread-safe.
  */
 public record BackupStamp(Path dataDir) {
     /**
@@ -27,7 +28,7 @@ public record BackupStamp(Path dataDir) {
         return dataDir.resolve("last-backup");
     }
 
-    /** Reads the time from the disk. Returns empty if no backup has left a stamp. */
+    /** Returns the time of the last backup, or empty if the file does not exist. Reads the disk on each call. */
     public Optional<Instant> read() {
         if (Files.notExists(file())) {
             return Optional.empty();

@@ -12,11 +12,12 @@ interface BackupStore extends Closeable {
 
     String registryId() throws IOException;
 
-    /** Reads and verifies the whole store. Gateways may be running. */
+    /** Reads and verifies the whole store. This is safe while gateways are using the store. */
     StoreContent read() throws IOException;
 
     /**
-     * Fills an unused store, or one whose restore is unfinished. The caller must have locked the data directory.
+     * Writes a backup's content into this store. The store must be unused, or hold only the remains of an interrupted
+     * restore. The caller must have locked the data directory.
      *
      * @throws io.rollcall.server.store.UnfinishedException if the restore has begun, and must be repeated
      */

@@ -131,7 +131,7 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
         return new Written(content.time(), content.store().records(), report);
     }
 
-    /** Returns the scheduled backups of this store's registry in a directory. */
+    /** Returns the object that names and prunes this registry's scheduled backups in the given directory. */
     public BackupDirectory scheduledIn(Path directory) throws IOException {
         return new BackupDirectory(directory, store.registryId());
     }

@@ -13,8 +13,8 @@ import io.grpc.Status;
 import io.rollcall.etcd.ResponseHeader;
 
 /**
- * Checks the cluster id in each response from one address. A response from another etcd cluster is discarded, and its
- * call fails as if the member were down.
+ * Checks that each response from one etcd address has the ID of the etcd cluster that this gateway uses. A response
+ * from another etcd cluster is discarded, and its call fails as if the member were down.
  */
 record ClusterIdInterceptor(EtcdEndpoints endpoints, MemberAddress address) implements ClientInterceptor {
     /** The number of the field that holds the {@link ResponseHeader} in each of etcd's responses. */

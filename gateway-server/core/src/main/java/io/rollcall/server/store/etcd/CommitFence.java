@@ -5,8 +5,9 @@ import io.rollcall.server.registry.Ownership;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This gateway's claims on slots, with which {@link EtcdStore} fences its commits. A slot is a group of namespaces that
- * one gateway owns. Thread-safe.
+ * Lets {@link EtcdStore} ensure that only a namespace's current owner can commit to it. Namespaces are owned in groups
+ * called slots. A gateway claims a slot by writing the slot's key in etcd, and each of its commits succeeds only if
+ * that key is unchanged. Thread-safe.
  */
 public interface CommitFence {
     /** Returns the number of the slot to which a namespace belongs. A namespace always maps to the same slot. */

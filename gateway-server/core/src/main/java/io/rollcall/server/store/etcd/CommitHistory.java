@@ -105,8 +105,8 @@ final class CommitHistory implements Etcd.Listener {
 
     @Override
     public void rolledBack(long revision) {
-        // After a rollback, etcd's history is unusable. Set the restart revision higher than any real revision, so that
-        // read() gives up and returns no entries.
+        // After etcd was restored from a snapshot, its history is unusable. Set the restart revision higher than any
+        // real revision, so that read() gives up and returns no entries.
         compacted(Long.MAX_VALUE);
     }
 

@@ -69,8 +69,9 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
     }
 
     /**
-     * Returns how many of the addresses belong to the cluster that has responded. An address counts if it has responded
-     * itself, or if the cluster lists it as a member.
+     * Returns whether a majority, half or a minority of the configured addresses are known to belong to the etcd
+     * cluster that has responded. An address belongs to that cluster if the address itself has responded, or if it
+     * appears in the cluster's member list.
      */
     Support support() {
         Set<String> listed = responses.values().stream()
@@ -87,8 +88,9 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
                     || (siblings.isEmpty() && listed.contains(silent.endpoint().toString()))) {
                 margin++;
             } else if (siblings.isEmpty() || siblings.stream().anyMatch(other -> hasSameIpVersion(other, silent))) {
-                // The address counts against the cluster, unless its host name has responded only over the other IP
-                // version. That is common for "localhost".
+                // Count this address as not belonging to the etcd cluster. The condition exempts one case, which is
+                // common for "localhost": the host name has an IPv4 and an IPv6 address, and etcd listens on only one
+                // of them.
                 margin--;
             }
         }

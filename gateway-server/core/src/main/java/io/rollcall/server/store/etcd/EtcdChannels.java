@@ -56,7 +56,10 @@ final class EtcdChannels implements AutoCloseable {
         return open;
     }
 
-    /** Returns a builder for a separate connection, whose responses are not checked. */
+    /**
+     * Returns a builder for an additional connection to the given etcd member. Unlike {@link #current}, that connection
+     * does not check the cluster ID in responses.
+     */
     ManagedChannelBuilder<?> builder(MemberAddress to) throws EtcdException {
         if (to.socket().isUnresolved()) {
             String host = to.endpoint().host();

@@ -55,8 +55,9 @@ public final class EtcdClient implements Etcd {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
-    // If a probe takes longer than SLOW_PROBE, all members are surveyed. The sum of these two times is less than
-    // CALL_TIMEOUT, so the survey's result is available when the probe times out and a failover must choose a member.
+    // If a read of etcd's revision takes longer than SLOW_PROBE, the client contacts all etcd members to find those
+    // that hang, and waits up to QUICK_SURVEY_TIMEOUT for them. The sum of these two times is less than CALL_TIMEOUT.
+    // When the slow read times out, the client therefore already knows which member to fail over to.
     private static final Duration SLOW_PROBE = Duration.ofMillis(500);
     private static final Duration QUICK_SURVEY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(30);
@@ -98,9 +99,9 @@ public final class EtcdClient implements Etcd {
      * Creates a client after checking that the endpoints belong to one etcd cluster. Writes nothing, and blocks for a
      * few seconds if a member hangs.
      *
-     * <p>If some endpoints are down, those that respond could all belong to the wrong cluster. A majority of the
-     * endpoints must therefore respond or appear in the cluster's member list. Half of them are enough if the cluster
-     * already has a registry.
+     * <p>A misconfigured endpoint may lead to another etcd cluster. If the correct endpoints are down, it could be the
+     * only one that responds. A majority of the endpoints must therefore respond or appear in the cluster's member
+     * list. Half of them are enough if the cluster already has a registry.
      *
      * @throws EtcdException if too few endpoints respond
      * @throws IOException if the endpoints belong to different clusters
@@ -215,8 +216,9 @@ public final class EtcdClient implements Etcd {
      * a hung member is noticed quickly.
      *
      * <p>A slow or failed call does not prove that this member is hung, because it may only be waiting for a hung
-     * leader. Failing over to that leader would cost another timeout, and the gateway's state would become stale (R2).
-     * Such a call therefore starts a survey of all members, which lets the failover avoid the hung ones.
+     * leader. Failing over to that leader would cost another timeout, during which the gateway's copy of the registry
+     * would become stale (R2). After a slow or failed call, the client therefore contacts all members, so that it can
+     * fail over to one that responds.
      */
     @Override
     public long revision(ByteString key) throws EtcdException {

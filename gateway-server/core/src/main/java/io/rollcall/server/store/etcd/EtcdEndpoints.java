@@ -28,9 +28,12 @@ final class EtcdEndpoints {
     private long clusterId;
 
     private final Set<MemberAddress> responsive = new HashSet<>();
-    /** The addresses at which the latest survey timed out. Trying such an address would cost another timeout. */
+    /**
+     * The addresses that timed out when the client last contacted all etcd members. A failover avoids them, because
+     * trying one would cost another timeout.
+     */
     private final Set<MemberAddress> hung = new HashSet<>();
-    /** The cluster id of each stray. */
+    /** Maps each address that serves the wrong etcd cluster (a "stray") to the ID of that cluster. */
     private final Map<MemberAddress, Long> strays = new HashMap<>();
 
     interface Resolver {
@@ -52,7 +55,8 @@ final class EtcdEndpoints {
                 .flatMap(endpoint -> lookUp(endpoint).stream())
                 .toList();
         synchronized (this) {
-            // Keep the previous order, because DNS servers rotate their records, and failovers would skip addresses.
+            // Keep the addresses in their previous order. A failover moves to the next address in this list, and DNS
+            // servers rotate their records, so adopting the DNS order could make failovers skip an address.
             addresses = Stream.concat(addresses.stream().filter(found::contains), found.stream())
                     .distinct()
                     .toList();
@@ -82,8 +86,8 @@ final class EtcdEndpoints {
     }
 
     /**
-     * Returns the next address in rotation. Prefers those that have responded, avoids those that hang, and returns a
-     * stray only if there is no other address.
+     * Returns the etcd address to try after {@code previous}, in round-robin order. Prefers addresses that have
+     * responded, and avoids those that hang. Returns an address of the wrong etcd cluster only if there is no other.
      */
     synchronized MemberAddress next(@Nullable MemberAddress previous) {
         List<MemberAddress> order = new ArrayList<>(addresses);
@@ -96,7 +100,7 @@ final class EtcdEndpoints {
     }
 
     /**
-     * Records a response, and returns false if the address is a stray.
+     * Records a response from an address. Returns false if the response came from the wrong etcd cluster.
      *
      * @param id the cluster id in the response, or 0 if there is none, as in some responses of etcd's gRPC proxy
      */
@@ -121,8 +125,8 @@ final class EtcdEndpoints {
     }
 
     /**
-     * Records that the address did not respond to a survey. If it was a stray, it is no longer reported as one, so the
-     * alarm ends once the wrong etcd has been shut down.
+     * Records that an address did not respond when the client contacted all etcd members. If the address had served the
+     * wrong etcd cluster, it is no longer reported, so the alarm ends once that etcd has been shut down.
      */
     synchronized void foundDown(MemberAddress address, EtcdException failure) {
         if (failure.hasCode(Status.Code.DEADLINE_EXCEEDED)) {
@@ -134,7 +138,7 @@ final class EtcdEndpoints {
         strays.remove(address);
     }
 
-    /** Describes the strays for the operator. Returns an empty string if there are none. */
+    /** Describes the addresses that serve the wrong etcd cluster, or returns an empty string if there are none. */
     synchronized String describeStrays() {
         return strays.isEmpty()
                 ? ""

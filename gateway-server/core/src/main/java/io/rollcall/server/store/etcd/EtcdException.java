@@ -99,7 +99,10 @@ public final class EtcdException extends IOException {
         return effect == Effect.NONE;
     }
 
-    /** Returns true if the call may yet take effect. Otherwise, a later read shows whether it has had an effect. */
+    /**
+     * Returns true if the failed call may still take effect in the future. If this method returns false, the outcome is
+     * final, and reading the affected keys shows whether the call had an effect.
+     */
     boolean mayBeInFlight() {
         return effect == Effect.POSSIBLE_EVEN_LATER;
     }

@@ -57,8 +57,9 @@ public record EtcdKeys(String prefix) {
     }
 
     /**
-     * Returns the key that shows when a gateway last changed a record. Each gateway has its own key, so that
-     * its writes cannot conceal the loss of another gateway's writes. An empty id gives the prefix of these keys.
+     * Returns the key that a gateway rewrites whenever it changes a stored record, such as an account. If that key
+     * later has an older revision, etcd has lost a change. Each gateway has its own key, so that its new writes cannot
+     * conceal the loss of another gateway's writes. An empty {@code gateway} gives the prefix of these keys.
      */
     ByteString recordWrite(String gateway) {
         return key("w/console/" + gateway);

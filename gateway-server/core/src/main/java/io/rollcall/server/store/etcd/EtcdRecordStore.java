@@ -39,7 +39,10 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     private final List<WatchedRecords> watched = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
 
-    /** @param freshness is notified of the progress of this store's watches */
+    /**
+     * @param freshness tracks how far this store's etcd watches have advanced, to detect that the cached records are
+     *     stale
+     */
     public EtcdRecordStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness, RollbackDetector rollbacks) {
         this.etcd = etcd;
         this.keys = keys;
@@ -137,7 +140,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
                     watch();
                     return;
                 } catch (RolledBackException e) {
-                    // The restored records could make a revoked credential valid again. The replica logs the rollback.
+                    // etcd was restored from an older snapshot. Keep the cached records, because the restored ones
+                    // could make a revoked credential valid again. Replica logs the rollback, so a debug message is
+                    // enough here.
                     log.debug("keeping the records of kind {}", kind, e);
                     return;
                 } catch (IOException e) {
@@ -221,8 +226,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         try {
             return send(request.build(), changes);
         } catch (EtcdException e) {
-            // A full etcd refuses puts but still accepts deletions. If the changes are all deletions, retry without the
-            // put that lets this gateway detect a restore of etcd. A deletion may revoke access, which matters more.
+            // A full etcd refuses puts but still accepts deletions. Each transaction includes one extra put, which lets
+            // this gateway detect later that etcd has lost the change. If the changes are all deletions, retry without
+            // that put, because a deletion may revoke access and must not be blocked.
             if (e.isNoSpace() && unmarked.getSuccessList().stream().noneMatch(RequestOp::hasRequestPut)) {
                 return send(unmarked, changes);
             }

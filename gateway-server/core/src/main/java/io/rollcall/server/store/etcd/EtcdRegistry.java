@@ -25,7 +25,10 @@ import java.util.Set;
 public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     private static final int CONNECT_ATTEMPTS = 3;
 
-    /** Tries a few times if etcd does not respond, but does not wait for etcd as a gateway does. */
+    /**
+     * Connects to etcd. If etcd does not respond, this method fails after a few attempts, whereas a starting gateway
+     * waits indefinitely.
+     */
     public static EtcdClient connect(GatewayConfig config) throws IOException {
         return Requests.retry(CONNECT_ATTEMPTS, EtcdException::isTemporary, () -> EtcdClient.open(config));
     }
@@ -63,8 +66,9 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     }
 
     /**
-     * Gives the registry a new id after etcd was restored from a snapshot. A restored etcd reuses revision numbers, and
-     * gateways and watchers must not confuse the reused numbers with revisions from before the restore.
+     * Adopts an etcd that was restored from a snapshot, by giving the registry a new id. A restored etcd reuses
+     * revision numbers, and gateways and watchers must not confuse the reused numbers with revisions from before the
+     * restore.
      *
      * <p>The adoption also changes join tokens, which can take several transactions. The first transaction marks the
      * registry as rolled back, and the last one removes the mark. If the adoption is interrupted, every gateway
@@ -80,7 +84,8 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
         RestoreRecord restore = RestoreRecord.of(random, now, Instant.EPOCH, "");
         filter.apply(records(Kind.NAMESPACE), restore);
         try {
-            // Rewriting the id stops the gateways that are still running, and any earlier adoption.
+            // Rewrite the registry ID with its current value. Any write to that key stops the gateways that are still
+            // running, and makes the remaining transactions of a concurrent adoption fail.
             RequestOp mark = Requests.put(keys.rollbackMarker(), meta.getValue(), 0);
             long marked = commit(meta.getModRevision(), List.of(mark, Requests.put(keys.meta(), meta.getValue(), 0)));
 
@@ -103,7 +108,10 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
         return restore.registry();
     }
 
-    /** Requires that the registry id was last written at the given revision, and returns the transaction's revision. */
+    /**
+     * Applies the operations in one transaction, and returns its etcd revision. Throws if the key of the registry ID
+     * was written after {@code idRevision}, which means that another process is using the registry.
+     */
     private long commit(long idRevision, List<RequestOp> operations) throws IOException {
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
                 .addCompare(Requests.hasModRevision(keys.meta(), idRevision))
@@ -115,7 +123,10 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
         return response.getHeader().getRevision();
     }
 
-    /** Reads the records of one kind. A namespace's damaged record has a value that is not JSON. */
+    /**
+     * Reads the records of one kind. If a record that belongs to a namespace is damaged, it is returned with a
+     * placeholder value that is not valid JSON.
+     */
     public List<RawRecord> records(Kind kind) throws IOException {
         ByteString prefix = keys.records(kind.name());
         List<RawRecord> records = new ArrayList<>();

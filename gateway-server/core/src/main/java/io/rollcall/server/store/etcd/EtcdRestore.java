@@ -56,9 +56,10 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
     }
 
     /**
-     * Returns the first transaction of a restore, which writes the marker and deletes the keys of an earlier attempt. A
-     * gateway or another restore always writes the registry ID or the marker first. Comparing these two keys therefore
-     * detects any use of the prefix since {@link #run} checked it.
+     * Returns the first transaction of a restore, which writes the marker of an unfinished restore and deletes the keys
+     * of an earlier attempt. The transaction fails if another process has begun to use the prefix since {@link #run}
+     * checked it. Comparing two keys is enough for that, because a gateway first writes the registry ID, and another
+     * restore first writes the marker.
      */
     private TxnRequest.Builder mark(long earlierMarker, ByteString id) {
         return TxnRequest.newBuilder()

@@ -63,7 +63,10 @@ public final class EtcdStore implements RegistryStore {
     private final RollbackDetector rollbacks;
     private final Replica replica;
     private final StoredFormat format;
-    /** This gateway's most recent claim on each slot, by slot number. */
+    /**
+     * For each slot (a group of namespaces with one owner), the fencing token and history branch of this gateway's most
+     * recent period as the owner. The key is the slot's number.
+     */
     private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
     /** The placeholder for a slot that this gateway has never claimed. */
     private final Claim unclaimed;
@@ -183,7 +186,10 @@ public final class EtcdStore implements RegistryStore {
         return rollbacks;
     }
 
-    /** Returns whether this gateway still follows etcd. If it does not, it must not write to etcd either. */
+    /**
+     * Returns whether this gateway still applies the changes from etcd. It stops permanently if etcd was rolled back,
+     * or has a storage format that this version cannot read. It must then not write to etcd either.
+     */
     public boolean isReplicating() {
         return !isRolledBack() && !isOutdated();
     }
@@ -274,7 +280,8 @@ public final class EtcdStore implements RegistryStore {
                 return settled(commit, commit.attempt(etcd));
             } catch (EtcdException e) {
                 if (e.isNoSpace()) {
-                    // etcd stays full until an operator acts, so waiting would only delay the writer's other work.
+                    // Give up without further retries. etcd stays full until an operator acts, so retrying would only
+                    // block the registry's writer thread.
                     throw new CommitInDoubtException(
                             "etcd has no space left, and an earlier attempt to commit may still reach it", e);
                 }

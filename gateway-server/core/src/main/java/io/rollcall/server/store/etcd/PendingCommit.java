@@ -34,7 +34,10 @@ final class PendingCommit {
     private final List<Claim> claims;
     private final List<NamespaceChanges> changes;
     private boolean mayBeInFlight;
-    /** The NOSPACE error, if it was the response to the only attempt. A read then settles the outcome. */
+    /**
+     * The NOSPACE error with which a full etcd answered the first and only attempt, or null. In that case no other
+     * attempt can still be on its way to etcd, so reading the keys shows whether the commit took effect.
+     */
     private @Nullable EtcdException noSpace;
 
     /**
@@ -147,7 +150,8 @@ final class PendingCommit {
                         ? Commit.readIfIntact(change.namespace(), value.getValue())
                                 .orElse(null)
                         : Commit.read(change.namespace(), value.getValue());
-                // Only this gateway writes to its branch, so the branch identifies the writer.
+                // The namespace has reached this commit's revision, but another gateway may have written it. Each owner
+                // commits on its own history branch, so a matching branch proves that the write was this gateway's.
                 if (last != null && last.branchOf(after.revision()) == after.branch()) {
                     boolean isLast = last.revision() == after.revision();
                     return new Outcome(isLast ? value.getModRevision() : 0, isLast ? List.of() : lost(response), "");

@@ -35,7 +35,10 @@ final class RegistryPresence {
         return id;
     }
 
-    /** Returns the registry id that a failed transaction has read, or an empty string if there is none. */
+    /**
+     * Returns the registry ID that a transaction has read because its comparisons failed, or an empty string if etcd
+     * has no registry ID.
+     */
     static String idIn(TxnResponse response) {
         return Requests.result(response, 0).getValue().toStringUtf8();
     }

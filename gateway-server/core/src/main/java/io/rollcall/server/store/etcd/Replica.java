@@ -76,7 +76,10 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         this.onStop = onStop;
     }
 
-    /** Applies a snapshot that the follower has already loaded, and starts watching from the next revision. */
+    /**
+     * Starts to replicate from a snapshot of etcd, by watching for all changes after the snapshot's revision.
+     * {@code newFollower} receives those changes, and must already have loaded the snapshot's namespaces.
+     */
     void start(Snapshot snapshot, Follower newFollower) {
         follower = newFollower;
         applySnapshot(snapshot);
@@ -133,8 +136,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     /**
-     * Checks for a rollback each time the watch connects. If etcd was restored with a bumped revision, the watch
-     * resumes without an error, so only a comparison of the content reveals the restore.
+     * Checks whether etcd was restored from an older snapshot, each time the watch connects. After a restore with
+     * {@code --bump-revision}, etcd's revision is higher than before and the watch resumes without an error, so only a
+     * comparison of the keys reveals the restore.
      */
     @Override
     public void connected() throws EtcdException {
@@ -181,9 +185,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     /**
-     * Reports the watch's progress to {@link ReplicaFreshness} once the follower has applied the commits up to this
-     * revision. The follower runs on another thread, which may be blocked, and readers do not see a commit until it has
-     * been applied.
+     * Reports to {@link ReplicaFreshness} that this gateway is up to date as of an etcd revision. The report is
+     * deferred until the registry has applied all commits up to that revision. The registry does so on another thread,
+     * which may be blocked, and readers do not see a commit until it has been applied.
      */
     private void advanceCursor(long revision, long latestCommit) {
         cursorRevision = revision;
@@ -210,8 +214,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
         LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
-        // Never skip a commit of a damaged namespace. If this gateway has erased the namespace, it already knows that
-        // commit, but must still process it to clear the damage.
+        // Skip a commit that this gateway already knows, unless the namespace is damaged. When this gateway erases a
+        // damaged namespace, it knows its own commit, but the code below must still run to clear the damage.
         if (value.getModRevision() <= known.etcdRevision() && !damaged.contains(namespace)) {
             return; // already applied: this gateway made the commit, or the event is a duplicate
         }
@@ -226,8 +230,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             return;
         }
         if (damaged.contains(namespace)) {
-            // A gateway that loaded the namespace before it was damaged can still commit to it. Track the revision, but
-            // apply nothing.
+            // This gateway could not load the namespace, but a gateway that loaded it before the damage can still
+            // commit to it. Record the commit's revision, but apply nothing, because there is no state to apply it to.
             committed(namespace, value.getModRevision(), commit.revision());
             return;
         }

@@ -30,27 +30,29 @@ public final class ReplicaFreshness implements Freshness {
     public static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
 
     /**
-     * The time without a confirmation after which the copy is stale. This is long enough to fail over from a hung etcd
-     * member, and short enough to end the streams of a revoked caller within 5 s (I2).
+     * The gateway's copy of the state counts as stale if no probe of etcd has shown it to be current for this long. The
+     * time is long enough to fail over from a hung etcd member, and short enough to end the streams of a revoked caller
+     * within 5 s (I2).
      */
     public static final Duration STALE_AFTER = Duration.ofMillis(3_500);
 
     /**
-     * How long a stale copy may lack a change that a peer has before it counts as behind. After an outage or an
-     * election in etcd, the gateways reconnect at slightly different times. Without this allowance, the slower ones
-     * would close their streams.
+     * How long a gateway whose copy of the state is stale may keep serving after another gateway has reported a change
+     * that the copy lacks. After an outage or an election in etcd, the gateways reconnect at slightly different times.
+     * Without this allowance, the slower ones would close their clients' streams.
      */
     public static final Duration CATCH_UP_TIME = Duration.ofSeconds(1);
 
     /**
-     * The time without a confirmation after which this gateway queries its peers for their latest changes. It is
-     * shorter than {@link #STALE_AFTER}, so that their replies have arrived by the time the copy becomes stale.
+     * If no probe of etcd has shown this gateway's copy of the state to be current for this long, the gateway queries
+     * the other gateways for their latest changes. The time is shorter than {@link #STALE_AFTER}, so that their replies
+     * have arrived when the copy becomes stale.
      */
     private static final Duration CONSULT_PEERS_AFTER = Duration.ofMillis(1_500);
 
     /**
-     * The number of unconfirmed probes that are kept, which covers 16 s. Dropping the oldest ones is safe, because it
-     * only makes a copy that lags by more than that appear older than it is.
+     * The maximum number of probe results (etcd revisions) that are kept until the watches reach them, which covers 16
+     * s. Dropping the oldest results is safe. It only makes a copy that lags by more than 16 s appear older than it is.
      */
     private static final int MAX_UNCONFIRMED_PROBES = 64;
 
@@ -72,7 +74,10 @@ public final class ReplicaFreshness implements Freshness {
     /** @param waiters the calls of {@link #catchUp} that were waiting before the probe was sent */
     private record Probe(long sentAt, long revision, List<CompletableFuture<Boolean>> waiters) {}
 
-    /** Create this object before loading any state, because the state counts as confirmed at the time of this call. */
+    /**
+     * Creates the object, and assumes that the gateway's copy of the state is current as of now. That is true only if
+     * the state is loaded from etcd afterward, so call this constructor first.
+     */
     public ReplicaFreshness(Etcd etcd, EtcdKeys keys, Ticker ticker) {
         this.etcd = etcd;
         this.keys = keys;
@@ -80,7 +85,7 @@ public final class ReplicaFreshness implements Freshness {
         this.confirmedAt = ticker.read();
     }
 
-    /** The position of one watch. All numbers are etcd revisions. */
+    /** Tracks how far one etcd watch has advanced. All numbers are etcd revisions. */
     final class Cursor {
         private long applied;
         private long latestChange;
@@ -92,9 +97,9 @@ public final class ReplicaFreshness implements Freshness {
         /**
          * Records that readers can see all changes up to {@code revision}.
          *
-         * @param changeRevision the revision of the latest change among them that a peer must also have in order to
-         *     keep serving, or 0 if there was none. A snapshot does not show when keys were deleted, so it counts as a
-         *     change at its own revision.
+         * @param changeRevision the revision of the latest of those changes that affects serving, or 0 if none does.
+         *     Another gateway that is cut off from etcd stops serving when it learns that it lacks this change. A
+         *     snapshot does not show when keys were deleted, so it counts as a change at its own revision.
          */
         void advance(long revision, long changeRevision) {
             synchronized (ReplicaFreshness.this) {
@@ -104,7 +109,10 @@ public final class ReplicaFreshness implements Freshness {
             }
         }
 
-        /** Records that replication has stopped permanently, so that the copy is never confirmed again. */
+        /**
+         * Records that this watch has stopped permanently, so that the gateway's copy of the state never counts as
+         * current again.
+         */
         void stop() {
             synchronized (ReplicaFreshness.this) {
                 isStopped = true;
@@ -113,8 +121,8 @@ public final class ReplicaFreshness implements Freshness {
     }
 
     /**
-     * Returns the cursor for the watch on a key prefix. Once a new cursor exists, the copy is not confirmed again until
-     * that cursor has also caught up.
+     * Returns the cursor that tracks the etcd watch on a key prefix, and creates it if necessary. The gateway's copy of
+     * the state counts as current only up to the revision that all cursors, including a new one, have reached.
      */
     synchronized Cursor cursor(ByteString prefix) {
         return cursors.computeIfAbsent(prefix.toStringUtf8(), unused -> new Cursor());
@@ -157,14 +165,18 @@ public final class ReplicaFreshness implements Freshness {
         return Map.copyOf(Maps.transformValues(cursors, cursor -> cursor.latestChange));
     }
 
-    /** Returns whether a confirmation is overdue, in which case the caller should fetch the peers' latest changes. */
+    /**
+     * Returns whether no probe of etcd has shown this gateway's copy of the state to be current for
+     * {@link #CONSULT_PEERS_AFTER}. The caller should then fetch the other gateways' {@link #latestChanges}.
+     */
     public boolean isOverdue() {
         return ticker.read() - confirmedAt > CONSULT_PEERS_AFTER.toNanos();
     }
 
     /**
-     * Records the {@link #latestChanges} of a peer that uses the same registry. The report stays in effect until this
-     * gateway has received those changes, even if the peer exits.
+     * Records the {@link #latestChanges} of another gateway that uses the same registry, to find out whether this
+     * gateway has missed a change. A missed change is remembered until this gateway has received it, even if the other
+     * gateway exits.
      */
     public synchronized void compareWith(Map<String, Long> peerChanges) {
         cursors.forEach((prefix, cursor) ->
@@ -184,8 +196,9 @@ public final class ReplicaFreshness implements Freshness {
     }
 
     /**
-     * Returns a future that completes once a probe that was sent after this call has been confirmed. It completes while
-     * this object's lock is held, so its dependent actions must not block.
+     * Returns a future that completes with true once this gateway has applied everything that was committed to etcd
+     * before this call, or with false after a timeout. The future may complete while this object's lock is held, so its
+     * dependent actions must not block.
      */
     @Override
     public CompletableFuture<Boolean> catchUp() {

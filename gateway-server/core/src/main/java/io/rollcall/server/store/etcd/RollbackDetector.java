@@ -26,10 +26,12 @@ import org.slf4j.LoggerFactory;
  * remembers the following keys, and compares them with etcd at startup and whenever the watch reconnects:
  *
  * <ul>
- *   <li>Each namespace's commit. If the restored namespace has advanced since, its branch reveals the restore.
+ *   <li>Each namespace's latest commit. If new commits have raised the namespace's revision again after the restore,
+ *       their history branch differs from the remembered one.
  *   <li>Each gateway's {@linkplain EtcdKeys#recordWrite latest record write}. The records themselves cannot
  *       be compared, because a lost certificate block looks like a block that an administrator has removed.
- *   <li>The slots, because a running gateway that has an incorrect view of a slot could never claim it.
+ *   <li>The keys that name the owner of each slot (a group of namespaces). A gateway claims a slot with a
+ *       compare-and-swap, which would always fail if the gateway expected a revision that etcd has lost.
  * </ul>
  *
  * <p>Once this class has detected a rollback, it reports that rollback until the process exits. It also writes a marker
@@ -65,8 +67,9 @@ public final class RollbackDetector {
         if (saved.registry().equals(registryId)) {
             seen.putAll(saved.keys());
         } else if (replacedIds.contains(registryId)) {
-            // Refuse to start, but do not write the marker that stops all gateways. The adoption may have been a drill
-            // on a copy of etcd, in which case this etcd is the intact original and is still in use.
+            // etcd has a registry ID that this gateway has seen replaced by adopt-restore. Refuse to start, but do not
+            // write the marker that stops all gateways. The restore may have been a rehearsal on a copy of etcd, in
+            // which case this etcd is the intact original and is still in use.
             throw new RolledBackException(
                     "the registry has the id " + registryId + " again, which an adoption had replaced;"
                             + " if that was only a drill on another etcd, delete " + SeenRevision.KEYS_FILE
@@ -90,7 +93,8 @@ public final class RollbackDetector {
     }
 
     /**
-     * Reads the watched keys, compares them with the remembered versions, and then remembers them.
+     * Checks that etcd still has each key in the version that this gateway has seen, or in a later one. Then remembers
+     * the current versions for the next check.
      *
      * @throws RolledBackException if etcd was rolled back
      */
@@ -108,7 +112,8 @@ public final class RollbackDetector {
 
     /** Reads the watched keys into {@code stored}, and returns the evidence of a rollback if there is any. */
     private Optional<String> findLoss(Map<ByteString, KeyValue> stored) throws IOException {
-        // Copy the expectations first, because a commit may complete during the read.
+        // Copy the remembered versions before reading etcd. A commit that completes during the read could otherwise be
+        // expected although the read does not include it.
         Map<String, Version> expected = Map.copyOf(seen);
         long expectedRevision = files.revision(registry);
         long revision = Snapshot.forEach(etcd, keys.watched(), 0, value -> stored.put(value.getKey(), value));
@@ -124,7 +129,8 @@ public final class RollbackDetector {
                     "etcd holds an older copy of the registry than this gateway has seen: etcd is at revision "
                             + revision + ", but this gateway has seen revision " + expectedRevision);
         }
-        // Report a slot only as a last resort, because a lost commit or record write makes a more useful message.
+        // If etcd has lost the change of a slot's owner, keep looking. A lost commit or record write makes a more
+        // useful message, so the slot is reported only if nothing else was lost.
         Optional<String> slotLoss = Optional.empty();
         for (Map.Entry<String, Version> entry : expected.entrySet()) {
             ByteString key = keys.key(entry.getKey());
@@ -184,8 +190,9 @@ public final class RollbackDetector {
     }
 
     /**
-     * Receives a watch event other than a commit. If the event deletes a key other than a slot, that key is no longer
-     * expected. Gateways never delete a commit's key, but an operator may.
+     * Remembers the new version of a watched key other than a namespace's commit. If the event deletes the key, later
+     * checks no longer expect it in etcd, unless it is the key of a slot. Gateways never delete a commit's key, but an
+     * operator may.
      */
     void changed(Event event) throws IOException {
         if (event.getType() == Event.EventType.PUT || event.getKv().getKey().startsWith(keys.slots())) {
@@ -218,7 +225,10 @@ public final class RollbackDetector {
         return entry.change() instanceof Change.BootstrapChanged || entry.change() instanceof Change.LeaderChanged;
     }
 
-    /** Records a rollback and tries to write the marker. Returns an exception for the caller to throw. */
+    /**
+     * Records that etcd was rolled back, and tries to write the etcd key that stops the other gateways. Returns an
+     * exception for the caller to throw.
+     */
     RolledBackException detected(String reason) {
         evidence = reason;
         markRegistry();
@@ -250,8 +260,9 @@ public final class RollbackDetector {
     }
 
     /**
-     * Writes the marker that stops all other gateways, including those with a new data directory. Its value is the id
-     * of the affected registry, so the marker has no effect after an adoption.
+     * Writes the etcd key that marks the registry as rolled back. The key stops all other gateways, including those
+     * that could not detect the rollback because their data directory is new. Its value is the registry's ID, so it has
+     * no effect after {@code adopt-restore} has assigned a new ID.
      */
     private void writeMarker() throws EtcdException {
         ByteString id = ByteString.copyFromUtf8(registry);
@@ -265,9 +276,9 @@ public final class RollbackDetector {
     }
 
     /**
-     * Returns whether a bootstrap grant, an epoch, a leader's term or a record has changed since the last call to
-     * {@link #save}. The loss of such a change would be unsafe, whereas a node whose registration is lost just
-     * registers again.
+     * Returns whether a bootstrap grant, an epoch, a leader's term or a stored record has changed since the last call
+     * to {@link #save}. The caller should then save soon, because it would be unsafe if etcd lost one of these changes
+     * unnoticed. Other changes are less urgent: a node whose registration is lost just registers again.
      */
     public boolean isSaveUrgent() {
         return isSaveUrgent.get();

@@ -40,7 +40,7 @@ record Snapshot(
 
     private static final int MAX_PAGE_BYTES = 32 << 20;
 
-    /** The rows of one namespace. */
+    /** The nodes and ended sessions that have been read from the keys of one namespace. */
     private static final class Rows {
         private final List<Node> nodes = new ArrayList<>(); // sorted by id, like the nodes' etcd keys
         private EndedSessions ended = EndedSessions.none();

@@ -35,7 +35,7 @@ public final class StoredFormat {
     private final Ticker ticker;
     private volatile Written written = new Written(FIRST, 0);
 
-    /** The newest format that every gateway can read, as of the last call to {@link #raise}. */
+    /** The newest storage format that every gateway can read, as of the last call to {@link #raise}. */
     private int agreed;
 
     /** The monotonic time at which {@code agreed} last changed. */
@@ -92,13 +92,13 @@ public final class StoredFormat {
     }
 
     /**
-     * Refuses data that an unreleased build wrote, whether that is a registry or a committed restore (D3). Such data
-     * has a format below {@link #FIRST}, or no format at all.
+     * Throws if the registry in etcd was written by a development build from before the first release, which this
+     * version cannot read (D3). Those builds wrote a format number below {@link #FIRST}, or none at all.
      */
     static void requireReleased(Etcd etcd, EtcdKeys keys) throws IOException {
-        // Read the format last. Another process may be creating the registry, and writes its ID and format together. In
-        // the opposite order, a new registry could appear to have no format. The key "import" exists only in data of
-        // unreleased builds.
+        // Check whether a registry exists before reading its format. Another process may be creating the registry, and
+        // writes its ID and format together. If the format were read first, that registry could appear to have an ID
+        // but no format. The key "import" exists only in the data of unreleased builds.
         boolean isUsed = etcd.exists(keys.key("import")) || etcd.exists(keys.meta());
         String text = etcd.get(keys.format()).getValue().toStringUtf8();
         Integer format = Ints.tryParse(text);

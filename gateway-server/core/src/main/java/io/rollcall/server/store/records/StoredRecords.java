@@ -75,21 +75,25 @@ public final class StoredRecords<T> {
     private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
 
     /**
-     * The locks for the records, selected by the hash of the key. A lock is held while the store is accessed. With a
-     * single lock, a long series of writes, such as those for a deleted namespace, would delay another tenant's
-     * revocation (I2).
+     * The locks for the records, selected by the hash of the record's key. A lock is held while the store is accessed.
+     * If all records shared one lock, a long series of writes, as when a namespace is deleted, would delay another
+     * tenant's revocation (I2).
      */
     private final Object[] locks = Stream.generate(Object::new).limit(256).toArray();
 
     /**
-     * The keys that this gateway has written or read directly, and for which the store may still deliver an older
-     * notification. A key is removed when the notification of its cached value arrives. A store that is not shared
-     * never sends notifications, so the set's size is bounded.
+     * The keys for which the cache may be newer than the store's next change notification, because this gateway has
+     * written or read the record directly. A key is removed when the notification of its cached value arrives. A store
+     * that only one gateway uses never sends notifications, so the set has a size limit to keep it from growing
+     * forever.
      */
     private final Set<String> aheadOfNotifications = Collections.newSetFromMap(
             Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
 
-    /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
+    /**
+     * @param json the record's JSON in the store. After {@link #replaceBestEffort} has failed to store {@code value},
+     *     this is the previous JSON, or null if the store has no record.
+     */
     private record Cached<T>(T value, @Nullable String json, boolean isStored) {}
 
     /** Thrown when a stored record cannot be parsed. It omits the parser's message, which may quote a secret. */
@@ -204,8 +208,8 @@ public final class StoredRecords<T> {
     }
 
     /**
-     * Returns a condition for another write. The condition holds if the record passes the test now, and is still
-     * unchanged at the time of the write.
+     * Returns a condition that makes the write of another record depend on this cache's record {@code key}. The
+     * condition holds if the cached record passes {@code test} now, and is still unchanged at the time of that write.
      */
     public Change condition(String key, Predicate<T> test) {
         Cached<T> cached = byKey.get(key);
@@ -269,8 +273,9 @@ public final class StoredRecords<T> {
     }
 
     /**
-     * Returns a change for the {@code others} of another cache's {@link #replace}. Call {@link #refresh} afterwards,
-     * whether or not the write succeeded.
+     * Prepares a change of one of this cache's records, to be committed atomically with a record of another kind. Pass
+     * the result to the other cache's {@link #replace} in {@code others}. Afterward, call {@link #refresh} on this
+     * cache, whether or not the write succeeded.
      *
      * @throws WriteConflictException if the record is no longer {@code expected}
      */
@@ -294,7 +299,9 @@ public final class StoredRecords<T> {
         }
     }
 
-    /** Stores the records that {@link #replaceBestEffort} could only cache. */
+    /**
+     * Retries the writes that {@link #replaceBestEffort} applied only to the cache, because the store was unwritable.
+     */
     public void flush() throws IOException {
         for (Map.Entry<String, Cached<T>> entry : byKey.entrySet()) {
             Cached<T> cached = entry.getValue();
@@ -316,8 +323,9 @@ public final class StoredRecords<T> {
     private void load(String key, @Nullable String json) throws DamagedException {
         T value = json == null ? null : parse(json, type).orElse(null);
         if (json != null && value == null) {
-            // If the record's namespace was quarantined, keep the previous version cached. Dropping it could lift a
-            // certificate block, or make the namespace appear deleted.
+            // The new value is unreadable. If it belongs to a namespace, the store stops serving that namespace, and
+            // the previous value stays cached. Dropping it could lift a certificate block, or make the namespace appear
+            // deleted.
             if (!store.quarantine(kind, key, json)) {
                 cache(key, null, null, true);
             }

@@ -13,9 +13,9 @@ import java.sql.SQLException;
  * <p>A new database is built under a temporary name, such as {@code registry.db.create}, and is renamed when it is
  * complete. An empty or incomplete file under the final name is therefore always damaged.
  *
- * <p>The temporary file also serves as a request for a new database. If the first start crashes, the file remains, and
- * the next start tries again. An operator who wants to give up a lost database creates the file by hand. The rename
- * removes the file, so each request applies only once.
+ * <p>The temporary file also serves as a request for a new database. If the gateway's first start crashes, the file
+ * remains, and the next start tries again. An operator who has lost the database, and wants to start with an empty one,
+ * creates the file by hand. The rename removes the file, so each request applies only once.
  *
  * <p>A restore builds the database under another temporary name, {@code registry.db.restore}. While that file exists,
  * no empty database is created.
@@ -34,7 +34,7 @@ final class DatabaseCreation {
     }
 
     /**
-     * Requests a new database if there is none and the data directory is unused.
+     * If the data directory has never had a database, creates the temporary file that requests a new one.
      *
      * @param isExpected whether other files show that the database has existed
      * @throws IOException if a restore is unfinished, or if an expected database is missing and no new one has been
@@ -57,8 +57,8 @@ final class DatabaseCreation {
     boolean createIfMissing(Database.Work initializer) throws SQLException, IOException {
         file.inspect();
         if (file.exists()) {
-            // Delete a leftover request for a new database. Otherwise, if this database were lost later, an empty one
-            // would silently replace it.
+            // The database exists, so delete any leftover file that requests a new one. If that file remained and the
+            // database were lost later, an empty database would silently replace it.
             Files.deleteIfExists(unfinished.path());
             return false;
         }
@@ -81,7 +81,8 @@ final class DatabaseCreation {
     private void build(DatabaseFile temporary, Database.Work initializer) throws SQLException, IOException {
         temporary.createOwnerOnly();
         DurableFiles.forceParentDirectory(temporary.path());
-        // Empty the file instead of deleting it, so that it still exists after another crash.
+        // Empty the temporary file instead of deleting it. Its existence shows that the creation or restore is
+        // unfinished, which the next start must still see if this process crashes.
         Files.write(temporary.path(), new byte[0]);
         Files.deleteIfExists(temporary.rollbackJournal());
         try (Connection connection = Sqlite.connectWithoutWal(temporary)) {

@@ -58,7 +58,7 @@ record DatabaseFile(Path path, String recoveryAdvice) {
     }
 
     /**
-     * Sets the registry id, and marks the database, in one transaction.
+     * Writes the registry ID, and the application ID that distinguishes a live store from a backup, in one transaction.
      *
      * @param applicationId {@link #LIVE} or {@link #BACKUP}
      */
@@ -111,7 +111,10 @@ record DatabaseFile(Path path, String recoveryAdvice) {
         }
     }
 
-    /** Refuses the database of an unreleased build by its header, so that SQLite does not open the file. */
+    /**
+     * Throws if the schema version in the file's header shows that a development build from before the first release
+     * wrote the database. Only the header is read, so SQLite does not open or modify the file.
+     */
     void requireReleasedSchema() throws IOException {
         requireReleasedSchema(headerField(USER_VERSION_OFFSET));
     }
@@ -123,7 +126,9 @@ record DatabaseFile(Path path, String recoveryAdvice) {
         }
     }
 
-    /** Returns 0 if the file has no readable SQLite header. */
+    /**
+     * Returns the integer at the given offset in the database's header, or 0 if the file has no readable SQLite header.
+     */
     private int headerField(int offset) throws IOException {
         byte[] header = Files.isRegularFile(path) && Files.isReadable(path) ? header() : new byte[0];
         return isSqlite(header) ? ByteBuffer.wrap(header).getInt(offset) : 0;

@@ -51,8 +51,9 @@ record SqliteReader(Connection connection) {
                     namespaces.intact().put(new NamespaceName(name), read(number, name, body, count));
                 } catch (IOException e) {
                     if (body == null && !isNameIntact(number, name)) {
-                        // The name itself may be corrupt. Marking only that name as damaged would make the real
-                        // namespace appear to be empty.
+                        // The namespace's row is corrupt, and its name may be the corrupt part. Refuse the whole store
+                        // in that case. If only the garbled name were marked as damaged, the real namespace would be
+                        // served as if it were empty.
                         throw e;
                     }
                     namespaces.damaged().put(new NamespaceName(name), String.valueOf(e.getMessage()));

@@ -67,8 +67,9 @@ public final class SqliteStore implements RegistryStore {
     }
 
     /**
-     * Checks that a missing store may be created (D3). Must be called before the audit log is opened, because the audit
-     * log shows that the directory has been used.
+     * Throws if the registry's database is missing although a gateway has used the data directory before, so that a
+     * lost store is not silently replaced by an empty one (D3). An existing audit log is the evidence of earlier use,
+     * so call this method before the audit log is opened.
      *
      * @throws IOException if the store has been lost, or its restore is unfinished; the message explains what to do
      */
@@ -121,7 +122,10 @@ public final class SqliteStore implements RegistryStore {
         return database;
     }
 
-    /** Makes each commit run through the given committer, which must use {@link #database}. */
+    /**
+     * Lets {@code newCommitter} run the transaction of each later commit, so that the audit log can add its records to
+     * that transaction. The committer must write to {@link #database}.
+     */
     public void commitThrough(Database.Committer newCommitter) {
         committer = newCommitter;
     }
@@ -148,8 +152,9 @@ public final class SqliteStore implements RegistryStore {
     }
 
     /**
-     * Checks that the damaged namespaces are also damaged when the write-ahead log is ignored. If one is not, the log
-     * belongs to another database, and the whole store is refused.
+     * Determines whether the damage in the given namespaces comes from the database file or from its write-ahead log
+     * (WAL). If a namespace is intact when the WAL is ignored, the WAL belongs to another database, and this method
+     * throws to refuse the whole store.
      */
     private static void requireDamagedWithoutWal(DatabaseFile file, Map<NamespaceName, String> damaged)
             throws SQLException, IOException {

@@ -13,8 +13,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Reads and writes the whole content of an embedded database. The audit records are never copied, so a restore cannot
- * fork the audit log.
+ * Reads and writes the whole content of an embedded database, for backups and restores. Audit records are never copied,
+ * so a restore cannot produce a second audit log that shares its beginning with the original.
  */
 public final class StoreCopy {
     private StoreCopy() {}

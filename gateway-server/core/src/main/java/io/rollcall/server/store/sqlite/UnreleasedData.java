@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Refuses the data directory of an unreleased build, whichever store is configured now (D3). */
+/**
+ * Refuses a data directory whose databases were written by a development build from before the first release (D3). The
+ * check applies even if the gateway is now configured with another store.
+ */
 public final class UnreleasedData {
     private UnreleasedData() {}
 
