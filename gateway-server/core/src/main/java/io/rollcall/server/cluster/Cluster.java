@@ -55,7 +55,10 @@ public interface Cluster extends Reloadable, AutoCloseable {
         return config.isShared();
     }
 
-    /** Loads the etcd and peer credentials that a start with this configuration would use. Opens no connection. */
+    /**
+     * Checks that a gateway with this configuration could load its credentials for etcd and for the peer port. Opens no
+     * connection.
+     */
     static void checkCredentials(GatewayConfig config, Clock clock, Problems problems) {
         if (config.isShared()) {
             EtcdCluster.checkCredentials(config, clock, problems);
@@ -97,7 +100,8 @@ public interface Cluster extends Reloadable, AutoCloseable {
     Storage storage();
 
     /**
-     * Starts to acquire namespaces for the registry. Waits up to 10 seconds until some gateway owns namespaces.
+     * Lets this gateway start to become the owner of namespaces. Waits up to 10 seconds until this or another gateway
+     * owns at least some of them.
      *
      * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
      */
@@ -118,7 +122,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
     /**
      * Informs the other gateways that this gateway no longer admits nodes to the namespaces that are being deleted.
      *
-     * @param ids the IDs of those deletions
+     * @param ids the IDs of the unfinished deletions whose namespaces this gateway has stopped serving
      */
     default void acknowledgeDeletions(Set<String> ids) {}
 
@@ -129,7 +133,10 @@ public interface Cluster extends Reloadable, AutoCloseable {
         return false;
     }
 
-    /** Returns the ids of the gateways that run and are not leaving, or none for a single gateway. Never blocks. */
+    /**
+     * Returns the IDs of the running gateways that are not shutting down, or an empty list on a standalone gateway.
+     * Never blocks.
+     */
     default List<String> servingGateways() {
         return List.of();
     }
@@ -139,20 +146,21 @@ public interface Cluster extends Reloadable, AutoCloseable {
         return false;
     }
 
-    /** Returns the gateways and the namespaces that each one owns, or empty if there can be no other gateway. */
+    /** Returns the gateways and the namespaces that each one owns, or empty on a standalone gateway. */
     default Optional<ClusterStatus> status() {
         return Optional.empty();
     }
 
-    /** Returns the figures for the metrics, or empty if there can be no other gateway. */
+    /** Returns the sources of the metrics about the gateway cluster, or empty on a standalone gateway. */
     default Optional<ClusterStatistics> statistics() {
         return Optional.empty();
     }
 
     /**
-     * Stops reporting a lost or stopped gateway, at all gateways. Blocks while it writes to the store.
+     * Forgets a gateway that has crashed or was stopped and will not return, so that no gateway reports it as absent
+     * any more. Blocks while it writes to the store.
      *
-     * @return false if no such gateway is absent
+     * @return false if no absent gateway has this ID
      * @throws IOException if the store did not confirm the change
      */
     default boolean dismiss(String gatewayId) throws IOException {

@@ -8,7 +8,7 @@ import io.rollcall.server.registry.RegistryPart;
 import io.rollcall.server.store.records.RecordStore;
 
 /**
- * A cluster that this gateway has joined.
+ * The gateway cluster that this gateway has joined, with the components that the rest of the gateway needs from it.
  *
  * @param forwarding reaches the owners of the namespaces that this gateway does not own
  * @param records the store of accounts, sessions and the tenants' records

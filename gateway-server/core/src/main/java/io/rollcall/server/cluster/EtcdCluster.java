@@ -72,9 +72,10 @@ import org.jspecify.annotations.Nullable;
 /** Gateways that share their state through etcd, and divide the namespaces among themselves. */
 final class EtcdCluster implements Cluster {
     /**
-     * The upper limit on the default of {@code cluster-grace}. A gateway that has lost etcd stays ready during the
-     * grace period, so a load balancer moves its nodes to another gateway only afterward. That must happen well within
-     * 30 s, the default node timeout of a managed namespace.
+     * The upper limit on the default of {@code cluster-grace}. A gateway that has lost its connection to etcd still
+     * reports that it is ready during that grace period. A load balancer moves the gateway's nodes to another gateway
+     * only after the period has ended. The nodes must have moved well within 30 s, the default node timeout of a
+     * managed namespace.
      */
     private static final Duration MAX_DEFAULT_GRACE = Duration.ofSeconds(5);
 
@@ -149,8 +150,8 @@ final class EtcdCluster implements Cluster {
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
         loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, ownershipTimer);
 
-        // The addresses. They are chosen only now that etcd has responded, because they may depend on the route to
-        // etcd.
+        // The addresses that this gateway advertises. They are chosen only after etcd has responded, because the
+        // default may be the local address from which this machine reaches etcd.
         LocalNetwork network = new LocalNetwork();
         conflicts = new AddressConflicts(membership, network, ticker);
         PeerFailureDetector failureDetector =
@@ -172,7 +173,8 @@ final class EtcdCluster implements Cluster {
         statistics = new ClusterStatistics(slots, takeovers, etcd);
         configure(config);
 
-        // Resources are closed in reverse order, so the store releases the slots first.
+        // Resources are closed in reverse order. The store is registered last, so that a shutdown first releases this
+        // gateway's namespaces to the other gateways.
         replicaTasks = resources.register(new ReplicaTasks(store, alarms));
         List.of(background, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));

@@ -51,7 +51,7 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
     }
 
     /**
-     * Returns the leases that other gateways keep.
+     * Returns the object through which this gateway renews the leases of nodes whose namespace another gateway owns.
      *
      * @param isServing returns false once this gateway is shutting down
      */
@@ -94,7 +94,7 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
 
     /**
      * Returns whether another gateway reports a backlog of TLS handshakes. Nodes that wait in that backlog cannot send
-     * heartbeats, through no fault of their own (T4).
+     * heartbeats, so their silence must not count against their leases (T4).
      */
     default boolean hasPeerWithHandshakeBacklog() {
         return false;

@@ -132,8 +132,8 @@ public final class PeerForwarding implements Forwarding {
     }
 
     private void checkPeers() {
-        // Check the links first. If this gateway has lost etcd, its peers close its links, and the check reopens them
-        // in time for the comparison.
+        // Check the links to the other gateways before comparing replicas with them. If this gateway has lost etcd, the
+        // other gateways close those links, and the check reopens them in time for the comparison.
         network.checkPeers();
         replicas.compareIfOverdue(network.links());
     }

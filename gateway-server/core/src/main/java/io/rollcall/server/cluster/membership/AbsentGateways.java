@@ -106,8 +106,9 @@ public final class AbsentGateways {
     }
 
     private boolean isObsolete(Member absent) {
-        // A gateway counts as replaced only if the other one started after it had stopped. Two gateways that ran at the
-        // same time can have the same address, such as localhost behind a proxy on each host.
+        // An absent gateway counts as replaced if a running gateway has its address and started after it had stopped.
+        // The address alone is not enough, because two gateways that ran at the same time can have the same address,
+        // such as localhost behind a proxy on each host.
         boolean isReplaced = membership.all().stream()
                 .anyMatch(other ->
                         other.nodes().equals(absent.nodes()) && other.since().isAfter(absent.at()));
@@ -119,7 +120,9 @@ public final class AbsentGateways {
         return !absent.isLeaving() || clock.instant().isAfter(absent.at().plus(RESTART_TIMEOUT));
     }
 
-    /** Deletes the record, unless its gateway has returned and rewritten the record. */
+    /**
+     * Deletes an absent gateway's last membership record from etcd, unless the gateway has returned and rewritten it.
+     */
     private boolean forget(LastRecord record) throws EtcdException {
         ByteString key = keys.lastRecord(record.gateway().id());
         boolean isDeleted = etcd.writeIf(key, record.modRevision(), Requests.delete(key));

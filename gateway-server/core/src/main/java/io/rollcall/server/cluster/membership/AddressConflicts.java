@@ -19,7 +19,7 @@ import java.util.Optional;
  * <p>The methods may block, and throw {@link IllegalArgumentException} to refuse the address.
  */
 public record AddressConflicts(Membership membership, LocalNetwork network, Ticker ticker) {
-    /** A gateway that is running republishes its record within this time. */
+    /** A running gateway republishes its membership record in etcd at least once within this time. */
     private static final Duration REPUBLISH_TIMEOUT = MemberPublisher.PUBLISH_INTERVAL.multipliedBy(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -40,9 +40,10 @@ public record AddressConflicts(Membership membership, LocalNetwork network, Tick
     }
 
     /**
-     * Checks the address of a starting gateway. The record of a crashed gateway remains until its lease expires, and
-     * this gateway may be its replacement. A conflict therefore counts only once the other gateway has republished its
-     * record, for which this method waits up to ten seconds.
+     * Checks the peer address of a starting gateway against the membership records in etcd. A conflicting record may
+     * belong to a crashed gateway that this one replaces, because a record remains until its etcd lease expires. This
+     * method therefore waits up to ten seconds, and refuses the address only if the other gateway proves that it is
+     * running by republishing its record.
      */
     public void checkStart(GatewayConfig config, AdvertisedHost host) {
         long start = ticker.read();

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  */
 public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String directory, EtcdStore.TimeSource time) {
     /**
-     * The remedy for a copied data directory. Changing only the ID is not enough, because the copy would keep the
-     * original's audit log.
+     * The advice for an operator who has started a gateway on a copy of another gateway's data directory. Changing only
+     * the gateway ID is not enough, because the copy would keep the original's audit log.
      */
     public static final String REMEDY = "give the copy an empty data-dir, so that it gets its own id and audit log";
 
@@ -53,8 +53,8 @@ public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String dir
      * holder's lease expires, the ID is free. If the holder updates its membership record, as a running gateway does
      * every five seconds, this method throws.
      *
-     * <p>Whether the holder's lease is revoked or expires, its slots are not marked as cleanly released. Their next
-     * owners therefore extend the nodes' leases, as after any crash (T1).
+     * <p>In both cases, the holder has not handed over its namespaces in an orderly way. Their next owners therefore
+     * extend the nodes' leases, as after any crash, so that no node expires early (T1).
      *
      * @throws IOException if the holder is running; the message explains what to do
      */

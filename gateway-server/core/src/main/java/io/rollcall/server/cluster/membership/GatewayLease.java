@@ -28,7 +28,10 @@ public final class GatewayLease {
     private volatile boolean isIdInUse;
     private long lastRequestAt;
 
-    /** A lease that may hold the id lock although this gateway does not use that lease, or 0 if there is none. */
+    /**
+     * An etcd lease that this gateway has been granted but does not use, or 0 if there is none. The attempt to attach
+     * the {@link GatewayIdLock} to it may have succeeded without a reply, so the lease must be revoked.
+     */
     private volatile long unconfirmed;
 
     /** A single lease that etcd has granted to this gateway. Thread-safe. */
@@ -141,8 +144,8 @@ public final class GatewayLease {
         long sent = ticker.read();
         long id = etcd.grant(ttl.toSeconds());
         unconfirmed = id;
-        // The next call may fail although it has attached the lock to the new lease. Clear the flag first, so that the
-        // next tick revokes that lease instead of waiting for it to expire.
+        // Clear isIdInUse before the call to etcd, which may throw even though it has attached the lock to the new
+        // lease. With the flag cleared, the next tick revokes that lease instead of waiting for it to expire.
         isIdInUse = false;
         if (!idLock.tryAcquire(id)) {
             isIdInUse = true;

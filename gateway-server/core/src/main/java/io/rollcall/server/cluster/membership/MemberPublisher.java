@@ -91,7 +91,7 @@ public final class MemberPublisher {
         isWritable = latest;
     }
 
-    /** Sets {@link Member#deletions}. */
+    /** Sets the IDs of the unfinished namespace deletions for which this gateway has stopped serving the namespace. */
     public void reportDeletions(Set<String> latest) {
         deletions = latest;
     }

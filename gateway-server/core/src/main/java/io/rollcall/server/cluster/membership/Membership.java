@@ -62,7 +62,10 @@ public final class Membership implements KeyListener {
                 .toList();
     }
 
-    /** Returns the running gateway with the given id, unless it is this gateway or was replaced. */
+    /**
+     * Returns the running gateway with the given ID. Returns empty for this gateway itself, and for a crashed gateway
+     * whose peer address a newer gateway has taken.
+     */
     public Optional<Member> findPeer(String id) {
         return Optional.ofNullable(running.get(id))
                 .map(RunningGateway::gateway)
@@ -92,8 +95,9 @@ public final class Membership implements KeyListener {
     }
 
     /**
-     * Returns the newest storage format that all gateways can read. If this gateway's own membership record is missing,
-     * the records of other gateways may be missing as well, so the method falls back to the oldest format.
+     * Returns the newest storage format that all gateways can read. If this gateway's own membership record is missing
+     * from etcd, those of running gateways with an older version may be missing too. The method then returns the oldest
+     * format, which is always safe.
      */
     public int commonFormat() {
         int min = running.values().stream()

@@ -95,7 +95,8 @@ public final class OwnershipLoop {
             slots.tick();
             store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
         }
-        // Check again, because the watch may have reported a rollback while the calls above were blocked.
+        // Check again that this gateway may write to etcd. The watch may have detected that etcd was rolled back while
+        // the calls above were blocked.
         if (store.isReplicating()) {
             publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
         }

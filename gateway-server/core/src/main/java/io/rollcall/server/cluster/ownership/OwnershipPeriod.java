@@ -72,8 +72,8 @@ final class OwnershipPeriod implements Ownership {
     }
 
     /**
-     * Returns whether, at the monotonic time {@code nanos}, all previous owners of the slot have definitely stopped
-     * acknowledging heartbeats.
+     * Returns whether enough time has passed since the takeover that no previous owner of the slot can still be
+     * acknowledging nodes' heartbeats. {@code nanos} is the current monotonic time.
      */
     boolean hasCreditElapsed(long nanos) {
         return nanos - promotedAt >= credit.toNanos();

@@ -50,7 +50,10 @@ final class Slot {
     private @Nullable KeyValue claim; // this object's lock guards this field and the following ones
     /** The etcd mod revision of the slot's key, or 0 if the key does not exist. */
     private long modRevision;
-    /** Whether the previous owner has definitely stopped acknowledging heartbeats. */
+    /**
+     * Whether the slot's previous owner has marked it as {@link #RELEASED}, and has therefore definitely stopped
+     * acknowledging the heartbeats of its nodes.
+     */
     private boolean isReleased;
 
     private long vacantSince;
@@ -145,8 +148,8 @@ final class Slot {
     }
 
     /**
-     * Schedules the release of this gateway's claim on the slot, unless etcd no longer holds that claim. Call this
-     * method only when the gateway can no longer start a commit for the slot.
+     * Schedules the write that marks the slot as vacant in etcd, unless etcd no longer lists this gateway as the owner.
+     * Call this method only when the gateway can no longer start a commit for the slot's namespaces.
      */
     synchronized void scheduleRelease(OwnershipPeriod ended, long now) {
         if (modRevision == ended.number()) {

@@ -51,8 +51,8 @@ final class SlotAssignment {
     }
 
     /**
-     * Returns whether this gateway should hand over all its slots immediately, because it cannot write its audit log
-     * and another gateway can.
+     * Returns whether this gateway should immediately hand over all of its namespaces to other gateways. That is the
+     * case if it cannot write its audit log, and would therefore refuse all changes, while another gateway can.
      */
     boolean shouldYield() {
         return self().filter(Member::cannotWrite).isPresent()

@@ -216,8 +216,9 @@ public final class SlotClaimer implements CommitFence, KeyListener {
                 Optional<Update> update = slots.get(slot).claimUpdate(now, assignment.waitBeforeClaiming(slot));
                 update.ifPresent(updates::add);
                 if (update.isPresent() && assignment.shouldYield()) {
-                    // This gateway cannot write, but no other gateway has claimed the slot. Postpone the next handover,
-                    // which would only leave the slot vacant again.
+                    // This gateway cannot write its audit log, and takes the vacant slot only because no other gateway
+                    // has claimed it. Postpone the next attempt to hand over its slots, which would only leave them
+                    // vacant again.
                     nextYieldAt = now + rules.rebalanceDelay().toNanos();
                 }
             }
@@ -351,8 +352,8 @@ public final class SlotClaimer implements CommitFence, KeyListener {
     }
 
     /**
-     * Returns the number of slots that this gateway owns. A gateway that is cut off from etcd receives no event when it
-     * loses a slot, so a slot counts only while the gateway's lease covers it.
+     * Returns the number of slots (groups of namespaces) that this gateway owns. A gateway that is cut off from etcd is
+     * not notified when it loses a slot, so slots count only if the gateway has renewed its etcd lease recently.
      */
     public int ownedCount() {
         long now = ticker.read();

@@ -82,9 +82,10 @@ public final class Takeovers implements KeyListener {
     }
 
     /**
-     * Returns why an owner has lost a slot, or null if the owner was this gateway. An owner that still has its
-     * membership record has handed the slot over. If its lease had expired or been revoked instead, the record would
-     * already be gone, because etcd deletes a lease's keys in sorted order and the record sorts before the claims.
+     * Returns why another gateway no longer owns a slot, or null if {@code owner} is this gateway. If the previous
+     * owner still has a membership record in etcd, it has handed the slot over. If its etcd lease had expired or been
+     * revoked instead, that record would already be gone: etcd deletes a lease's keys in sorted order, and the
+     * membership key sorts before the slot keys.
      */
     private @Nullable Cause causeOfLoss(String owner) {
         if (owner.equals(membership.self())) {

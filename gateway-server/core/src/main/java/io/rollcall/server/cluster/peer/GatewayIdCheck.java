@@ -34,7 +34,10 @@ final class GatewayIdCheck implements ServerInterceptor {
 
     private final String self;
 
-    /** Maps each peer whose address leads to another gateway to the id of that gateway. */
+    /**
+     * Records misrouted connections. If a call to a peer's address was answered by a different gateway, this map holds
+     * the ID of the gateway that answered.
+     */
     private final Map<PeerAddress, String> reached = new ConcurrentHashMap<>();
 
     /** @param self this gateway's id */
@@ -97,7 +100,7 @@ final class GatewayIdCheck implements ServerInterceptor {
                 .map(other -> other.equals(self) ? "this gateway itself" : "gateway " + other);
     }
 
-    /** Discards the results for the peers that are no longer running. */
+    /** Forgets the misrouted connections to all peers that are not in {@code running}. */
     void retain(Set<PeerAddress> running) {
         reached.keySet().retainAll(running);
     }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects the peer links with the membership and the slots in etcd. Looks up the peer port of a namespace's owner, and
- * publishes what the links observe. Thread-safe; no method blocks.
+ * Gives the connections between gateways access to the gateway cluster's state in etcd. This class looks up the peer
+ * port of a namespace's owner, and publishes which peers this gateway cannot reach. Thread-safe; no method blocks.
  *
  * @param host the host at which other gateways reach this gateway
  */

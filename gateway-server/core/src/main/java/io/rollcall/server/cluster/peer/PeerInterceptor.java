@@ -27,7 +27,8 @@ import javax.net.ssl.SSLSession;
  * immediately.
  *
  * <p>The {@link ReplicaComparison} service is an exception, and also admits a gateway that is not registered. A gateway
- * calls that service when it has lost etcd, and in that situation its registration expires.
+ * that is cut off from etcd calls that service to learn whether it has missed a change, and its registration expires
+ * during the same outage.
  */
 final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<PeerTrust.Peer> PEER = Attributes.Key.create("rollcall-peer");

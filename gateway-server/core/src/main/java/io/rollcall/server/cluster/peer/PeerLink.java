@@ -97,8 +97,8 @@ public final class PeerLink implements AutoCloseable {
      *
      * <p>Authentication and permission errors are converted to {@code NOT_OWNER}, so that the call is retried. This
      * gateway has already authenticated and authorized the original caller, so such an error means that the peer
-     * rejected this gateway itself. An etcd record lists this gateway as running, and the peer rejects this gateway
-     * whenever that record is briefly missing. An error from {@link #refuseCaller} is relayed unchanged.
+     * rejected this gateway itself. That happens whenever this gateway's membership record is briefly missing from
+     * etcd. An error from {@link #refuseCaller} is relayed unchanged.
      */
     public static Optional<RefusedException> refusal(Status status, Metadata trailers) {
         return RefusalStatus.refusal(status, trailers)

@@ -111,7 +111,8 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
      * @throws IllegalArgumentException if the address cannot be bound
      */
     public void listen(List<ServerInterceptor> interceptors, List<ServerServiceDefinition> services) {
-        // The id is checked last, so that only authenticated gateways receive this gateway's id.
+        // Run the gateway ID check after authentication. Its refusal reveals this gateway's ID, which only other
+        // gateways of the gateway cluster may learn.
         List<ServerInterceptor> all =
                 Stream.concat(interceptors.stream(), Stream.of(idCheck)).toList();
         endpoint = new PeerEndpoint(host, port, tls, sockets, authentication, all, services);

@@ -61,7 +61,10 @@ public final class PeerPortTls {
      */
     private final Map<String, Reason> refusals = new ConcurrentHashMap<>();
 
-    /** Maps each expected SPIFFE ID and address to the SPIFFE ID of the gateway that was found there instead. */
+    /**
+     * Records misrouted connections. The key is the SPIFFE ID that this gateway expected and the address that it
+     * connected to. The value is the SPIFFE ID of the different gateway that answered.
+     */
     private final Map<Map.Entry<String, HostPort>, String> otherGateways = new ConcurrentHashMap<>();
 
     /** @throws IllegalArgumentException if a file cannot be used; the message names the file */

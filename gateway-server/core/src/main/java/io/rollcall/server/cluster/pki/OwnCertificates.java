@@ -35,8 +35,8 @@ public final class OwnCertificates {
     private static final Logger log = LoggerFactory.getLogger(OwnCertificates.class);
 
     /**
-     * The names that the server certificate always has, so that an administrator can connect on the gateway's machine
-     * or through a tunnel.
+     * The host names and addresses that the server certificate always includes, so that an administrator can connect on
+     * the gateway's machine or through a tunnel.
      */
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
@@ -61,7 +61,8 @@ public final class OwnCertificates {
     }
 
     /**
-     * Issues the certificates for a start, if {@code tls-ca-key-file} is set. The data directory must be locked.
+     * Issues the gateway's own certificates at startup, if {@code tls-ca-key-file} is set. The caller must have locked
+     * the data directory.
      *
      * @throws IllegalArgumentException if the CA cannot be used, or does not verify an external server certificate
      */
@@ -128,12 +129,15 @@ public final class OwnCertificates {
         return GatewayCa.isRenewalDue(issuedAt, clock.instant());
     }
 
-    /** Returns a watch of the CA's files, which was created before they were first read. */
+    /**
+     * Returns the watch that detects changes to the CA's certificate and key files. The watch was created before those
+     * files were first read, so it misses no change.
+     */
     FileWatch caFiles() {
         return caFiles;
     }
 
-    /** Sets the names for the next renewal, and returns whether they have changed. */
+    /** Updates the host names that the next server certificate will include, and returns whether they have changed. */
     boolean updateNames(GatewayConfig changed) {
         List<String> previous = serverHosts;
         serverHosts = serverHosts(changed);

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Probes etcd so that this gateway's state stays confirmed, and raises an alarm while that state is stale (R2). */
+/**
+ * Periodically reads etcd's revision to check that this gateway's copy of the state is current, and raises an alarm
+ * while the copy is stale (R2).
+ */
 final class FreshnessMonitor {
     private static final String EFFECT =
             "this gateway reports its state as stale, and refuses all requests if another" + " gateway has newer state";

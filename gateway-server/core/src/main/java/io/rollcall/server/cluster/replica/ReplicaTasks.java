@@ -22,8 +22,9 @@ public final class ReplicaTasks implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaTasks.class);
 
     /**
-     * How often the revisions that reads are waiting for are checked against etcd. Checking at a fixed interval,
-     * instead of for each read, limits the load that callers can put on etcd.
+     * A client may request a revision that this gateway has not reached, and its read then waits. This is the interval
+     * at which the gateway checks whether etcd has those revisions at all. Checking at a fixed interval, instead of for
+     * each read, limits the load that callers can put on etcd.
      */
     private static final Duration POSITION_INTERVAL = Duration.ofMillis(500);
 
@@ -53,8 +54,8 @@ public final class ReplicaTasks implements Closeable {
     }
 
     /**
-     * Releases the reads that wait for a revision that even etcd does not have, for example because it was lost in a
-     * restore. That revision would never arrive (R1).
+     * Ends the wait of reads that have requested a revision that not even etcd has, for example because a restore has
+     * discarded it. Without this check, they would wait for a revision that never arrives (R1).
      */
     private void verifyPositions(NamespaceRegistry namespace) {
         try {
@@ -68,7 +69,10 @@ public final class ReplicaTasks implements Closeable {
         }
     }
 
-    /** Stops the tasks, and saves the seen state one last time. Close the store first. */
+    /**
+     * Stops the tasks, and saves the state of the rollback detector one last time. Close the {@link EtcdStore} first,
+     * so that the saved state includes its last commits.
+     */
     @Override
     public void close() throws IOException {
         List.of(probeTimer, positionTimer, saveTimer).forEach(SharedTimer::shutdownNow);

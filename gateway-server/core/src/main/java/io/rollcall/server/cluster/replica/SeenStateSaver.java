@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the state of the {@link RollbackDetector} in the background, so that no commit waits for another disk flush. A
- * crash makes this gateway forget only the changes since the last save. Thread-safe.
+ * Saves the versions of the etcd keys that this gateway has seen, so that the {@link RollbackDetector} can notice a
+ * restore of etcd even after the gateway has restarted. Saving runs in the background, so that no commit waits for an
+ * additional disk flush. After a crash, only the changes since the last save are forgotten. Thread-safe.
  */
 final class SeenStateSaver {
     private static final Logger log = LoggerFactory.getLogger(SeenStateSaver.class);
