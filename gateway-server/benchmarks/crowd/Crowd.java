@@ -30,12 +30,14 @@ public final class Crowd {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int CHANGES_PER_SECOND = 20;
     private static final int TIMED_UPDATES = 120;
-    // The gateway sends changes to watchers in batches. At 20 updates per second, this period is not a whole number of
-    // seconds, so the leader changes occur at varying times within a batch.
+    // The number of node updates between two leader changes. The gateway sends changes to watchers in periodic batches.
+    // At 20 updates per second, 33 updates do not take a whole number of seconds, so the leader changes fall at varying
+    // times within the batch period.
     private static final int UPDATES_PER_LEADER_CHANGE = 33;
 
-    // In each phase, the members publish ports from a higher range, so a port shows which phase a view has reached.
-    // member.py has the same values for the first two ranges.
+    // Each phase of the benchmark makes the members publish ports from a higher range. The ports in a member's view of
+    // the cluster therefore show which phase's updates it has received. member.py has the same values for the first two
+    // ranges.
     private static final int FIRST_FORMED_PORT = 10_000;
     private static final int FIRST_UPDATED_PORT = 20_000;
     private static final int FIRST_TIMED_PORT = 30_000;
@@ -43,7 +45,7 @@ public final class Crowd {
     private final List<GatewayClient> clients;
     private final List<ClusterMember> members = new ArrayList<>();
 
-    /** For each member, the timed changes that it has not seen yet. */
+    /** For each member, the changes whose delivery is being timed and that the member has not received yet. */
     private final List<Queue<TimedChange>> unseen = new ArrayList<>();
 
     private int lastTerm;
@@ -164,7 +166,10 @@ public final class Crowd {
         return change.delay;
     }
 
-    /** The listeners are added on first use, so that they cost no CPU time while the cluster forms and updates. */
+    /**
+     * Adds the listeners that time the delivery of changes. They are added only when the first measurement needs them,
+     * so that they cost no CPU time in the earlier phases.
+     */
     private void addListeners() {
         if (unseen.isEmpty()) {
             for (ClusterMember member : members) {
@@ -183,7 +188,10 @@ public final class Crowd {
         return results;
     }
 
-    /** Keeps a fixed rate. After a late turn, the following turns catch up. */
+    /**
+     * Paces a loop at a fixed rate. If one iteration is late, the following ones run without waiting until the loop is
+     * back on schedule.
+     */
     private static final class Pacer {
         private long nextTurn = System.nanoTime();
 

@@ -122,7 +122,7 @@ def time_leader_changes(clusters):
 
 
 def leaders(directory, builds, results, members=5, pairs=8):
-    """The builds run at the same time, so that noise on the machine affects both equally."""
+    """Measures leader changes. The builds run at the same time, so that background noise affects them equally."""
     with contextlib.ExitStack() as stack:
         clusters = {}
         for number, (name, checkout) in enumerate(builds):

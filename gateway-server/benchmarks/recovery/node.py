@@ -73,7 +73,7 @@ def register(client, last_event):
 
 
 def watch(client):
-    """Reports each new status of a node. It polls the view, because a baseline may not iterate over views."""
+    """Reports each new status of a node. It polls, because the client of an older build may have no view iterator."""
     watched, previous = client.watch(), set()
     while watched.view is None:
         time.sleep(POLL_INTERVAL)

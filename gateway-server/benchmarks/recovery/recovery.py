@@ -56,7 +56,7 @@ class Process:
         return float(self.await_line(rf"^(\d+\.\d+) {event}", lambda match: float(match[1]) > since)[1]) - since
 
     def kill(self):
-        """Returns the monotonic time of the signal."""
+        """Kills the process, and returns the monotonic time at which the signal was sent."""
         killed_at = time.monotonic()
         self._process.kill()
         self._process.wait()
@@ -85,7 +85,7 @@ class Deployment(contextlib.ExitStack):
         (package / "entry_points.txt").write_text("[torchrun.handlers]\nrollcall = rollcall.torchrun:handler_creator\n")
 
     def start_gateway(self):
-        """Changes only the listening addresses, so that the benchmark is private and can run beside another gateway."""
+        """Starts a gateway with default settings. Only its addresses differ, so that it can run beside another one."""
         program, config, console_port = self._scripts / "rollcall-gateway", self._admin.parent, free_port()
         self._run(program, "init", "--dns-name", "localhost", "--dir", config, "--data-dir", self.directory / "data")
         self._admin.write_text(self._admin.read_text().replace(":8443", f":{console_port}"))
@@ -199,7 +199,7 @@ TORCH_SCENARIOS = {
 
 
 def outcome(scenario, recover):
-    """Returns the seconds, or None if there was no recovery."""
+    """Runs a scenario's failure, and returns the seconds until recovery, or None if the cluster did not recover."""
     try:
         return recover()
     except NoEventError as e:

@@ -66,7 +66,8 @@ public final class Fleet {
             return acknowledgedAt > time && !isWatchDown;
         }
 
-        // This has no @Override, because the listener of a baseline may lack the method.
+        // This method has no @Override, because the file is also compiled against the client of an older build, whose
+        // listener may lack the method.
         public void viewChanged(ClusterView view) {}
 
         @Override

@@ -21,17 +21,20 @@ PERIOD = 0.1
 
 
 def node_port(gateway):
-    """The first gateway has the default ports. The ports for enrollment and peers follow the node port."""
+    """Returns a gateway's node port, which is the default one for gateway 0. Its enrollment and peer ports follow."""
     return 8090 + 10 * gateway
 
 
 def configure_network():
-    """Must run in a private network namespace. A node that connects to 127.1.x.y then also has that source address."""
+    """Sets up routing so that a node that connects to 127.1.x.y also has that source address.
+
+    This changes the routing tables, so it must run in a private network namespace.
+    """
     commands = [
         "link set lo up",
         "route add local 127.1.0.0/16 dev lo",
-        # A client also tries to renew at the hosts of its targets, for which the gateway has no certificate. Block
-        # that.
+        # A client also tries to renew its certificate at the 127.1.x.y addresses to which it connects. The gateway's
+        # server certificate does not name those addresses, so block these attempts.
         "rule add pref 2 lookup local",
         "rule del pref 0",
         f"rule add pref 1 to 127.1.0.0/16 dport {node_port(0) + 1} prohibit",
@@ -66,7 +69,10 @@ class Process(subprocess.Popen):
         return time.clock_gettime(~self.pid << 3 | 2)  # The clock ID that clock_getcpuclockid(3) would return.
 
     def limit_cpu(self, share):
-        """Stops the process after its share of each period. Unlike a control group, this needs no privileges."""
+        """Limits the process's CPU time, by pausing it whenever it has used its allowance for the current period.
+
+        Unlike a control group, this needs no privileges.
+        """
 
         def throttle():
             os.sched_setaffinity(0, [GATEWAY_CORE])  # On the nodes' busy cores, this thread would wake up late.
@@ -123,7 +129,7 @@ class Deployment(contextlib.ExitStack):
         }
 
     def start_gateways(self, *options):
-        """Starts without a CPU limit. The first call installs the gateways and enrolls the nodes."""
+        """Starts the gateways without a CPU limit. The first call installs the gateways and enrolls the nodes."""
         is_new = not self.directory.exists()
         if is_new:
             (self.directory / "nodes").mkdir(parents=True)
@@ -137,7 +143,7 @@ class Deployment(contextlib.ExitStack):
         return gateways
 
     def start_gateway(self, number=0, options=()):
-        """Returns when the gateway is ready."""
+        """Starts the gateway with the given number, and returns when it is ready."""
         port = node_port(number)
         command = [self._release / "bin/rollcall-gateway", "serve", f"--config={self._config}/gateway.yaml"]
         command += ["--host=0.0.0.0", f"--port={port}", f"--enroll-port={port + 1}", f"--console-port={8443 + number}"]

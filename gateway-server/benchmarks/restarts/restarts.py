@@ -17,7 +17,7 @@ from deployment import NODES, PERIOD, Deployment, configure_network
 
 PAIRS = 3
 UTILIZATION = 0.6
-"""The part of the CPU limit that the fleet uses in the steady state."""
+"""The fraction of its CPU limit that the gateway needs while all nodes are connected and nothing fails."""
 LOOSER = 1.6
 # All times are in seconds. The settling time is long enough for each node to check for updates once.
 SETTLING_TIME, STEADY_TIME, LONG_OUTAGE, TIMEOUT = 45, 20, 600, 300
@@ -56,7 +56,7 @@ class Run:
         return steady / UTILIZATION
 
     def restart(self, limit, outage=0):
-        """Kills the gateway, and starts it again. The limit and the measurement begin when it is ready."""
+        """Kills the gateway, and starts it again. The CPU limit and the measurement begin when it is ready."""
         certificates = self._deployment.certificates()
         self._gateways.pop().stop()
         time.sleep(outage + 1)  # The nodes may still be reading the last replies.
@@ -67,7 +67,7 @@ class Run:
         return self._measure(f"{title} at {limit:.0%} of a core", since, accepted, certificates)
 
     def fail_over(self, limit):
-        """Kills the first gateway, which owns the namespaces. The others share the limit."""
+        """Kills the first gateway, which owns the namespaces. The other gateways share the CPU limit."""
         certificates, accepted = self._deployment.certificates(), accepted_connections()
         self._gateways.pop(0).stop()
         share = limit / len(self._gateways)
@@ -95,7 +95,7 @@ class Run:
         return result
 
     def _await_nodes(self, since):
-        """Returns the number of nodes that are not back at the timeout."""
+        """Waits for the nodes to reconnect, and returns how many have not done so by the timeout."""
         deadline = time.monotonic() + TIMEOUT
         while True:
             missing = self._size - sum(fleet.count(since)[0] for fleet in self._fleets)
@@ -108,7 +108,7 @@ class Run:
 
 
 def restarts(directory, checkouts):
-    """The baseline runs first, and determines the limit for both builds."""
+    """Compares the builds under one CPU limit. The baseline runs first, because the limit is derived from its usage."""
     builds = list(zip(("gateway", "baseline"), checkouts))
     limits, results = [], collections.defaultdict(list)
     for pair in range(PAIRS):

@@ -19,7 +19,10 @@ final class Channels {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The bystander's event loop. On a shared loop, its latency would include the load generator's own work. */
+    /**
+     * The event loop of the {@link Bystander}, the node that measures how another tenant's load affects heartbeats. If
+     * it shared a loop with the load generator, its latency would include the generator's own work.
+     */
     private static final EventLoopGroup BYSTANDER_LOOP = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("bystander", true), EpollIoHandler.newFactory());
 

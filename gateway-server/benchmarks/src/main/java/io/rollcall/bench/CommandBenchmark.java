@@ -2,7 +2,10 @@ package io.rollcall.bench;
 
 import java.util.List;
 
-/** Measures the wall time of two commands of the installed client, from their second run on. */
+/**
+ * Measures the wall time of two {@code rollcall} commands of an installed release. The first run of each is not
+ * counted.
+ */
 record CommandBenchmark(Testbed testbed) {
 
     void measure() throws Exception {

@@ -23,8 +23,9 @@ final class Comparison {
     private static final int ROUNDS = 6;
 
     /**
-     * The number of warm-up passes, each of which covers all servers. The load generator is itself cold at first, so
-     * there are many short passes. With two long passes, the first server appeared to need up to a third more CPU time.
+     * The number of warm-up passes, each of which puts load on every server in turn. The load generator's own JVM also
+     * needs to warm up, which would penalize the first server, so there are many short passes. With only two long
+     * passes, the first server appeared to need up to a third more CPU time.
      */
     private static final int WARM_UP_PASSES = 12;
 
@@ -51,7 +52,10 @@ final class Comparison {
         void run(Target target, Duration time) throws IOException, InterruptedException;
     }
 
-    /** Warms up the servers in turn: a JVM for the given total time, and etcd for a fifth of it. */
+    /**
+     * Warms up the servers by putting load on them in turn. Each Java server gets the given total time, and etcd gets a
+     * fifth of that time.
+     */
     static void warmUp(Collection<Target> targets, Duration total, WarmUp warmUp)
             throws IOException, InterruptedException {
         Duration time = total.dividedBy(WARM_UP_PASSES);
@@ -66,7 +70,10 @@ final class Comparison {
         measurements.put(server, measurement);
     }
 
-    /** Returns a server's collector, which also accepts values that are measured only once, outside the rounds. */
+    /**
+     * Returns the collector of one server's results. Callers may also use it for values that they measure only once,
+     * outside the rounds.
+     */
     Samples samplesOf(String server) {
         return (metric, value) -> metrics.computeIfAbsent(metric, name -> LinkedListMultimap.create())
                 .put(server, value);
@@ -87,7 +94,10 @@ final class Comparison {
         return this;
     }
 
-    /** Prints a row for each metric and server. Unlike the median, the mean includes costs that arise in few rounds. */
+    /**
+     * Prints a row for each metric and server. The row includes the mean, because the median would hide a cost that
+     * arises in only a few rounds.
+     */
     void print(String title) {
         Table table = new Table(title, "metric", "server", "rounds", "median", "mean", "gateway / row (range)");
         metrics.forEach((metric, samples) -> {
@@ -101,7 +111,10 @@ final class Comparison {
         System.out.print(table);
     }
 
-    /** Returns the median and the range of the rounds' ratios, for example {@code 1.03 (0.89–1.29)}. */
+    /**
+     * Divides the gateway's result by the other server's result in each round. Returns the median and the range of
+     * these ratios, for example {@code 1.03 (0.89–1.29)}.
+     */
     private static String ratio(List<Double> gateway, List<Double> other) {
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < gateway.size(); round++) {

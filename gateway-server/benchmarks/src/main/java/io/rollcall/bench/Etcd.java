@@ -55,7 +55,10 @@ final class Etcd implements WatchClient {
     private static final String KEYS = Nodes.NAMESPACE + "/";
     private static final String KEYS_END = Nodes.NAMESPACE + "0"; // exclusive range end: '0' follows '/' in ASCII
 
-    /** Defined by hand, because the gateway writes only in transactions, and so has no generated stub for Put. */
+    /**
+     * The descriptor of etcd's Put method. It is defined by hand because the gateway's generated etcd stubs omit Put:
+     * the gateway writes only in transactions.
+     */
     private static final MethodDescriptor<byte[], byte[]> PUT = RawMethod.of("etcdserverpb.KV/Put", RawMethod.BYTES);
 
     static boolean isInstalled() {

@@ -59,7 +59,8 @@ record FailoverBenchmark(Build build, Path certs, Path scratch) {
             PrefilledStore.copyToEtcd(filled, Etcd.address(certs, port));
             List<String> options = new ArrayList<>(Etcd.gatewayClusterOptions(certs, port));
             options.addAll(Nodes.LONG_TIMEOUTS);
-            // With this TTL, gateways wait six minutes before they rebalance, so the first one keeps all namespaces.
+            // With this TTL, a gateway hands namespaces over to a new gateway only after six minutes. The first gateway
+            // therefore still owns all of them when the benchmark kills it.
             options.add("--cluster-lease-ttl=1m");
             ServerProcess owner = closer.register(
                     ServerProcess.gateway(build, certs, Files.createTempDirectory(scratch, "takeovers"), options));

@@ -33,7 +33,10 @@ record FloodBenchmark(Testbed testbed) {
     /** The time between two requests to the console's port, and between two new connections. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** The default node quota, so that the lists of the flooding tenant are as large as possible. */
+    /**
+     * The number of nodes in the flooding tenant's namespace. It equals the default quota, so that the node lists that
+     * the flood requests are as large as possible.
+     */
     private static final int NODES = 10_000;
 
     private static final double MEBIBYTE = 1 << 20;
@@ -45,7 +48,7 @@ record FloodBenchmark(Testbed testbed) {
         }
     }
 
-    /** A gateway under test, with the clients of the other tenant. */
+    /** A gateway under test, with the node and the HTTP client that measure how the flood affects other users. */
     private record Gateway(ServerProcess server, Bystander node, HttpClient browser) {}
 
     void measure() throws Exception {
@@ -92,7 +95,8 @@ record FloodBenchmark(Testbed testbed) {
         HttpClient browser =
                 HttpClient.newBuilder().sslContext(trust.sslContext()).build();
         Bystander node = closer.register(new Bystander(testbed.certs(), gateway.port()));
-        // The first requests load classes, which must not count as delay or as growth of the heap.
+        // Make the first requests before measuring. They load classes in the gateway, which must not count as delay or
+        // as heap growth caused by the flood.
         node.register();
         requestConsoleAndProbe(gateway, browser);
         return new Gateway(gateway, node, browser);
@@ -106,7 +110,8 @@ record FloodBenchmark(Testbed testbed) {
         ExecutorService pollers = Executors.newFixedThreadPool(2);
         try (BufferedReader output = process.inputReader()) {
             long revision = target.node.revision();
-            // The flood takes seconds to prepare, and a node that is silent for so long would be suspected.
+            // The flooding program needs several seconds to start. Keep sending heartbeats meanwhile, or the gateway
+            // would suspect the measuring node.
             Future<String> started = pollers.submit(output::readLine);
             target.node.sendHeartbeatsWhile(() -> !started.isDone());
             started.get();
@@ -116,7 +121,8 @@ record FloodBenchmark(Testbed testbed) {
                     pollers.submit(() -> slowest(process, () -> requestConsoleAndProbe(target.server, target.browser)));
             List<Double> millis = new ArrayList<>(target.node.sendHeartbeatsWhile(process::isAlive));
             samples.add("duration, s", (System.nanoTime() - start) / 1e9);
-            // All sockets of the flood close when its process exits, which also causes work.
+            // Keep measuring after the flood. All of its sockets close when its process exits, which also causes work
+            // for the gateway.
             millis.addAll(target.node.sendHeartbeats(Duration.ofSeconds(2)));
             millis.sort(null);
             if (process.waitFor() != 0) {
@@ -138,7 +144,8 @@ record FloodBenchmark(Testbed testbed) {
     private Process launch(Flood flood, ServerProcess gateway) throws IOException {
         List<String> command = new ArrayList<>();
         if (flood.sendsRequests()) {
-            // A real flood comes from another machine, so this one gets only unused CPU time (see chrt(1)).
+            // A real flood comes from another machine, and does not compete with the gateway for the CPU. Give the
+            // flooding process only CPU time that is otherwise idle (see chrt(1)).
             command.addAll(List.of("chrt", "--idle", "0"));
         }
         command.addAll(List.of(ServerProcess.JAVA, "-cp", System.getProperty("java.class.path")));

@@ -59,7 +59,8 @@ final class Flooder {
         try {
             GatewayServiceGrpc.newBlockingStub(channel).getLeader(GetLeaderRequest.getDefaultInstance());
         } catch (StatusRuntimeException e) {
-            // The previous flood may have used up the read rate. That refusal also shows that the connection is open.
+            // Accept RESOURCE_EXHAUSTED, because the previous flood may have exhausted the namespace's read rate limit.
+            // This call only checks that the connection is open, which a refusal also proves.
             if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
                 throw e;
             }

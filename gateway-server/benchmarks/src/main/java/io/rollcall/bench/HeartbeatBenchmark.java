@@ -46,7 +46,8 @@ record HeartbeatBenchmark(Testbed testbed) {
         String conditions = " on " + CONNECTIONS + " connections, each with " + IN_FLIGHT + " heartbeats in flight";
         Load.compare(calls, CALL_WARM_UP).print("Heartbeat" + conditions);
         Load.compare(streams, STREAM_WARM_UP).print("KeepAlive" + conditions);
-        // The load does not parse replies. Check that the sessions still exist, or it has measured only error replies.
+        // The load generator does not parse replies, so it would not notice errors in them. Check that the sessions
+        // still exist, to be sure that it has measured successful heartbeats.
         for (Target gateway : gateways) {
             Nodes.await(Fleet.ofGateway(gateway.nodes()).openStream(0).send());
         }

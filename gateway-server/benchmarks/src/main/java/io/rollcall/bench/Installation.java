@@ -34,7 +34,10 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** A gateway that {@code init} has configured, with default settings and managed namespaces. Node ids are unique across them. */
+/**
+ * A gateway that {@code rollcall-gateway init} has configured, with default settings and managed namespaces. The
+ * benchmark's nodes have IDs that are unique across all of these namespaces.
+ */
 final class Installation {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -77,7 +80,10 @@ final class Installation {
         return ServerProcess.gateway(build, dir.resolve("gateway"), dir.resolve("data"), options);
     }
 
-    /** Starts from a copy of the stopped gateway's data, so that no session of one round remains in the next. */
+    /**
+     * Starts the gateway on a fresh copy of its data directory, so that no session from one round of the benchmark
+     * remains in the next. The gateway must not be running.
+     */
     ServerProcess startFromCopy() throws IOException {
         return start(List.of("--data-dir=" + PrefilledStore.copy(dir.resolve("data"), dir)));
     }
@@ -101,7 +107,9 @@ final class Installation {
                 .asText();
     }
 
-    /** Enrolls the next nodes, whose ids start at 1. */
+    /**
+     * Enrolls the given number of nodes in a namespace. Node IDs start at 1, and continue from one call to the next.
+     */
     void enroll(String namespace, int nodes) throws IOException, JOSEException {
         JoinToken.Secret secret =
                 JoinToken.parse(createToken(namespace, nodes)).secret().orElseThrow();
@@ -144,7 +152,10 @@ final class Installation {
         return post(enrollPort, "/v1/enroll", "", request.serialize());
     }
 
-    /** Uses HTTP/1.0 on a socket, because the JDK's HTTP clients would reuse connections and TLS sessions. */
+    /**
+     * Sends an HTTPS POST request on a new connection. This method writes HTTP/1.0 to a socket, because the JDK's HTTP
+     * clients would reuse connections and TLS sessions.
+     */
     private JsonNode post(int port, String path, String headers, String body) throws IOException {
         try (SSLSocket socket = (SSLSocket) sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
             socket.setTcpNoDelay(true);

@@ -37,8 +37,9 @@ final class LightCluster implements Closeable {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(2);
 
     /**
-     * The flow-control window of a member that will freeze. With the default window, its event loop would keep
-     * accepting far more data than a machine that has really lost its network.
+     * The HTTP/2 flow-control window of a member that will simulate the loss of its network (see
+     * {@link LightMember#freeze}). With the default window, the member would keep accepting far more data than a
+     * machine that has really lost its network.
      */
     private static final int FREEZING_WINDOW_BYTES = 64 << 10;
 
@@ -67,7 +68,8 @@ final class LightCluster implements Closeable {
     }
 
     private ManagedChannel open(Path certs, int id, int port) throws IOException {
-        // The gateway schedules handshakes by source address, so each member has its own.
+        // Give each member its own loopback address. The gateway schedules TLS handshakes by source address, so members
+        // with a shared address would be treated as one machine.
         int network = namespace.equals(Bystander.NAMESPACE) ? 2 : 1;
         SocketAddress source = new InetSocketAddress("127." + network + "." + id / 256 + "." + id % 256, 0);
         Path credentials = Channels.credentials(certs, namespace, id);
@@ -132,8 +134,9 @@ final class LightCluster implements Closeable {
     }
 
     /**
-     * Returns whether exactly the live members are active, and each has the latest revision and has had a heartbeat
-     * acknowledged after the given {@link System#nanoTime}.
+     * Returns whether the cluster has settled. That is the case if the gateway lists the members that have not failed,
+     * and no others, as active. Each of them must also have received the latest revision, and an acknowledgment of a
+     * heartbeat after {@code time}, which is a value of {@link System#nanoTime}.
      */
     boolean hasSettledSince(long time) throws IOException, InterruptedException {
         if (!live().stream().allMatch(member -> member.isAliveSince(time))) {

@@ -134,7 +134,10 @@ final class LightMember {
         loop.schedule(unlessStopped, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** A call that starts again after each failure, at the next gateway if its own is unavailable. */
+    /**
+     * A gRPC call that is repeated after each failure. If the current gateway is unavailable, the next attempt goes to
+     * the next gateway.
+     */
     private abstract class RetriedCall<Q, R> {
         private final MethodDescriptor<Q, R> method;
         private int failures;

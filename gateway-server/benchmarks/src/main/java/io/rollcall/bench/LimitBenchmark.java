@@ -29,7 +29,10 @@ final class LimitBenchmark {
 
     private static final int SMALL_MEMBERS = 5;
 
-    /** Keeps each member of the small cluster below its write rate. */
+    /**
+     * The interval between two test requests in the small cluster, which represents another tenant. The interval is
+     * long enough to keep each of its members below the write rate limit.
+     */
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
 
     /** The small cluster has stopped working if a heartbeat or an update takes a whole heartbeat interval. */
@@ -72,7 +75,10 @@ final class LimitBenchmark {
                 .register(new LightCluster(testbed.certs(), Bystander.NAMESPACE, SMALL_MEMBERS, ports, false));
     }
 
-    /** A gateway cluster reads no namespaces from its configuration, so a single gateway stores them first. */
+    /**
+     * Starts etcd, and fills it with the benchmark's namespaces. Gateways that use etcd read no namespaces from their
+     * configuration, so a standalone gateway imports the namespaces first, and its store is then copied to etcd.
+     */
     private void startEtcd() throws IOException {
         Path certs = testbed.certs();
         Path imported = testbed.scratch().resolve("imported");
@@ -112,7 +118,8 @@ final class LimitBenchmark {
         large.failHalf();
         failure.finishAfter(Duration.ZERO);
 
-        // An expired session stays expired, so one more heartbeat proves that no live member has expired.
+        // The gateway never acknowledges a heartbeat of an expired session. One more acknowledged heartbeat from each
+        // running member therefore proves that none of them has expired.
         long end = System.nanoTime();
         await("the last heartbeats", MAX_PHASE_TIME, () -> large.hasSettledSince(end) && small.hasSettledSince(end));
     }
@@ -160,7 +167,11 @@ final class LimitBenchmark {
             table = new Table(MEMBERS + " watching members, " + name, "", build.name());
         }
 
-        /** Probes the small cluster for at least the given time. Prints the results even if the phase fails. */
+        /**
+         * Keeps measuring the latencies of the small cluster, which represents another tenant, until this phase has
+         * lasted the given time and the large cluster has settled. Then prints the results, even if the phase has
+         * failed.
+         */
         void finishAfter(Duration minimum) throws IOException, InterruptedException {
             try {
                 if (beginsWithOutage) {
@@ -177,8 +188,9 @@ final class LimitBenchmark {
         }
 
         /**
-         * Waits until the small cluster is back after a restart. The gateway learns a client's tenant only during the
-         * handshake, so it cannot let the small cluster's connections go ahead of the large cluster's.
+         * Waits until the members of the other tenant's small cluster have reconnected after a gateway restart. They
+         * may have to wait behind the large cluster's members, because the gateway learns a client's tenant only during
+         * the TLS handshake, and so cannot prioritize them.
          */
         private void awaitSmallCluster() throws IOException, InterruptedException {
             long readyAt = System.nanoTime();

@@ -57,7 +57,8 @@ public final class Main {
         // PrefilledStore runs the gateway's store code in this process. Suppress its log output, which would be mixed
         // with the results.
         ((Logger) LoggerFactory.getLogger("io.rollcall")).setLevel(Level.WARN);
-        // Turn off TLS session resumption. The gateway never resumes sessions, so it would favor only etcd.
+        // Turn off TLS session resumption in the client. The gateway never resumes sessions but etcd does, so
+        // resumption would give etcd an unfair advantage.
         System.setProperty("io.netty.handler.ssl.openssl.sessionCacheClient", "false");
         TlsLibrary.require();
         SqliteLibrary.require();

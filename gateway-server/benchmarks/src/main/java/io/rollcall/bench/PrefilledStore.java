@@ -50,7 +50,10 @@ final class PrefilledStore {
 
     private static final int BATCH = 1_000;
 
-    /** The same timing as {@link Nodes#LONG_TIMEOUTS}. With another one, the gateway would rewrite every node. */
+    /**
+     * The lease timing of the stored nodes, which must match {@link Nodes#LONG_TIMEOUTS}. If it differed from the
+     * gateway's configuration, the gateway would rewrite every node.
+     */
     private static final LeaseTiming TIMING = LeaseTiming.of(Duration.ofHours(1), Duration.ofDays(1));
 
     private PrefilledStore() {}

@@ -40,7 +40,8 @@ record RegistrationBenchmark(Testbed testbed) {
         List<Target> targets = testbed.startGateways(MAX_IN_FLIGHT, Nodes.UNLIMITED_RATES);
         testbed.startEtcd(MAX_IN_FLIGHT).ifPresent(targets::add);
         Comparison.warmUp(targets, WARM_UP, (target, time) -> run(target, MAX_IN_FLIGHT, time));
-        // The first measurement also warms up the servers for the second, which is more important.
+        // Measure one registration at a time first. That run also warms up the servers for the more important
+        // measurement with many concurrent registrations.
         for (int inFlight : List.of(1, MAX_IN_FLIGHT)) {
             Comparison comparison = new Comparison();
 

@@ -1,6 +1,9 @@
 package io.rollcall.bench;
 
-/** Measures the CPU time of the first 3,000 renewals after a start, each on a new connection. */
+/**
+ * Measures the gateway's CPU time for the first 3,000 certificate renewals after it has started. Each renewal uses a
+ * new connection.
+ */
 record RenewalBenchmark(Testbed testbed) {
     private static final int NODES = 500;
 

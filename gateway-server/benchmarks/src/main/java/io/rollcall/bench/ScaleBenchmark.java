@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measures a gateway with 10,000 connected nodes, and their return after kill -9. No node may expire. */
+/**
+ * Measures a gateway with 10,000 connected nodes, and how the nodes reconnect after the gateway is killed with SIGKILL
+ * and restarted. The benchmark fails if any node's lease expires.
+ */
 record ScaleBenchmark(Testbed testbed) {
     private static final int NODES = 10_000;
     private static final int ROUNDS = 2;
@@ -42,7 +45,8 @@ record ScaleBenchmark(Testbed testbed) {
             long backAt = System.nanoTime();
             samples.add("after kill -9: CPU per node, ms", second.cpuMicros() / 1e3 / NODES);
             samples.add("after kill -9: accepted TCP connections", acceptedConnections() - accepted);
-            // An expired session stays expired, so one more heartbeat proves that no node has expired.
+            // The gateway never acknowledges a heartbeat of an expired session. One more acknowledged heartbeat from
+            // each node therefore proves that no session has expired.
             fleet.awaitAcknowledgments(backAt);
             fleet.close();
             samples.add("after kill -9: time until all are back, s", (backAt - killedAt) / 1e9);

@@ -14,8 +14,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /**
- * Parses only the header fields of a watch message, and skips its nodes and changes. One machine could not parse those
- * for thousands of members.
+ * Parses only the header fields of a watch message, and skips the nodes and changes that it lists. The benchmark
+ * simulates thousands of members on one machine, which could not parse the whole message for each of them.
  */
 final class WatchHeader implements Marshaller<WatchNodesResponse> {
     static final MethodDescriptor<WatchNodesRequest, WatchNodesResponse> METHOD =

@@ -21,8 +21,9 @@ public record CertificateAuthority(Credential credential, Clock clock) {
     public static final Duration LIFETIME = Duration.ofDays(30);
 
     /**
-     * How long before its creation a long-lived CA becomes valid. A CA that was created while the clock was ahead is
-     * not renewed when the clock is corrected. One day covers any error that a wrong time zone can cause.
+     * How far before its creation the validity of a long-lived CA certificate begins. If the clock was ahead when the
+     * CA was created and is corrected later, the CA would otherwise not be valid yet, and nothing would renew it. One
+     * day covers any error that a wrong time zone can cause.
      */
     public static final Duration CA_BACKDATE = Duration.ofDays(1);
 
@@ -53,7 +54,10 @@ public record CertificateAuthority(Credential credential, Clock clock) {
         return sign(X509Builder.of(credential), spec, key, now(clock), maxExpiry);
     }
 
-    /** @param maxExpiry limits the default lifetime, but not a validity that the specification sets */
+    /**
+     * @param maxExpiry the latest expiry for a certificate with the default lifetime. Ignored if {@code spec} sets a
+     *     validity period.
+     */
     private static X509Certificate sign(
             X509Builder issuer, CertificateSpec spec, PublicKey key, Instant now, Instant maxExpiry) {
         Instant defaultExpiry = Collections.min(List.of(now.plus(LIFETIME), maxExpiry));

@@ -72,8 +72,10 @@ public final class CertificateSpec {
     }
 
     /**
-     * Lets a node also act as a server for its peers. The certificate gets a DNS name for TLS libraries that cannot
-     * check a URI. That name need not resolve, and its top-level domain is reserved for private use.
+     * Lets a node use the certificate also as a TLS server certificate, for connections from other nodes. Some TLS
+     * libraries cannot verify a SPIFFE ID, so the certificate also gets a DNS name such as
+     * {@code node-3.alpha.rollcall.internal}. The name need not resolve, and {@code .internal} is reserved for private
+     * use.
      */
     public CertificateSpec asPeer(String namespace, int nodeId) {
         return purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth)

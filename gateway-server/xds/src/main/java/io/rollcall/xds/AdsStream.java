@@ -165,8 +165,9 @@ final class AdsStream extends Watcher implements StreamObserver<DiscoveryRequest
     private void handleRequest(AdsRequest received) {
         ResourceType type = received.type().orElse(null);
         if (type == null) {
-            // A server need not respond for resources that it does not have. The client's own timeout reports them as
-            // missing ("Knowing When a Requested Resource Does Not Exist" in the xDS protocol).
+            // Send no response for a resource type that the gateway does not serve. The xDS protocol allows that, and
+            // the client reports the resources as missing after its own timeout (see "Knowing When a Requested Resource
+            // Does Not Exist").
             chargeRequest();
             return;
         }

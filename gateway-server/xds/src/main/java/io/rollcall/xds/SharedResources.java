@@ -103,8 +103,9 @@ final class SharedResources {
     }
 
     /**
-     * Releases the snapshot if there are no clients, but not before the next refresh is due. Without that delay, a
-     * client could make the gateway encode a new snapshot at any time by reconnecting.
+     * Frees the snapshot of xDS resources if the namespace has no xDS clients, but not before the next refresh is due.
+     * If it were freed earlier, a client could bypass the limit on refreshes by reconnecting, and make the gateway
+     * encode a new snapshot each time.
      */
     synchronized void releaseIfUnused() {
         if (current == null || isReleaseScheduled || hasClients.getAsBoolean()) {

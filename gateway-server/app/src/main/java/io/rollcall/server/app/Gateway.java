@@ -40,8 +40,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A running gateway. This class creates and starts the parts, and each part wires its own classes. The {@link Lifecycle}
- * stops everything in the reverse order, on shutdown or if a later part fails to start.
+ * A running gateway. This class creates and starts the gateway's parts, such as {@link BasePart} and {@link ApiPart},
+ * each of which constructs its own components. The {@link Lifecycle} stops the parts in reverse order, at shutdown or
+ * if a later part fails to start.
  */
 public final class Gateway implements AutoCloseable {
     final BasePart base;

@@ -40,7 +40,8 @@ final class ReloadOrder {
             ClusterPart gateways, TenantPart tenants, DeletionService deletion, ApiPart api, AdminPart admin) {
         ReloadReports reports = gateways.reports();
         List<Reloadable> features = new ArrayList<>(List.of(
-                // The two checks come first, so that a configuration that they refuse is not partly applied.
+                // The first two entries only validate the changed configuration. They run before the entries that apply
+                // it, so that a refused configuration is not partly applied.
                 new RestartCheck(
                         base.config(), (changed, problems) -> checkStart(changed, gateways.cluster(), problems)),
                 changed -> tenants.enrollment().rollout().ifPresent(rollout -> rollout.requireKeepsAnAddress(changed)),

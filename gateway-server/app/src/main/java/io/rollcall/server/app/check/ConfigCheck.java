@@ -62,7 +62,10 @@ public final class ConfigCheck {
     private final Clock clock;
     private final Problems problems = new Problems();
 
-    /** Each alarm is logged as a warning, and thereby becomes part of the report. */
+    /**
+     * The alarms that a starting gateway would raise. Raising one logs a warning, and the report includes all logged
+     * warnings.
+     */
     private final Alarms alarms;
 
     /** Discards all tasks, so that the loaded components do nothing in the background, such as fetching keys. */
@@ -103,8 +106,8 @@ public final class ConfigCheck {
     }
 
     private void checkProcess() throws IOException {
-        // Pass false for "ignores SIGHUP". That warning would describe this process, not the gateway or its
-        // configuration.
+        // The argument "false" suppresses the warning that the process ignores SIGHUP. That warning would describe the
+        // check-config process, and not the gateway or its configuration.
         StartupChecks.applyLimits(config, false).forEach(log::warn);
         new ServingState(alarms).checkExitOnOutOfMemory();
         TlsLibrary.require();
@@ -122,7 +125,8 @@ public final class ConfigCheck {
         Path certificate = config.get(Setting.TLS_CERTIFICATE);
         Path key = config.get(Setting.TLS_KEY_FILE);
         ServerCertificate.check(certificate, key, Setting.TLS_KEY_FILE, clock.instant(), problems);
-        // The node port has the strictest checks, so the other ports accept what it accepts.
+        // Check the server certificate only as the node port loads it. That port has the strictest checks, so the other
+        // ports accept every certificate that it accepts.
         problems.check(() -> {
             ServerCertificate loaded = ServerCertificate.load(certificate, key, clock.instant());
             ServerTls.context(loaded, new ClientTrustManager(policies, clock), config.settings());
@@ -146,7 +150,8 @@ public final class ConfigCheck {
             found.put(namespace.name(), ofNamespace.all());
         }
 
-        // If every namespace has a problem, skip this step. Its alarm that no namespace is served would add nothing.
+        // Raise the alarms about namespaces only if at least one namespace has no problem. If all have problems, the
+        // alarm that no namespace is served would only repeat the errors above.
         if (found.containsValue(List.of())) {
             loader.updateAlarms(found.keySet());
         }

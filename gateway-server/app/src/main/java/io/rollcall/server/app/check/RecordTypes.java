@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 public final class RecordTypes {
     private RecordTypes() {}
 
-    /** Returns the type as which a gateway parses a record, or empty if the record is plain text or not in backups. */
+    /**
+     * Returns the Java class into which a gateway parses records of this kind. Returns empty if they are plain text, or
+     * are not included in backups.
+     */
     public static Optional<Class<?>> of(Kind kind) {
         return switch (kind) {
             case ACCOUNT -> Optional.of(Account.class);

@@ -121,8 +121,9 @@ final class BackupCommand extends Subcommand {
     }
 
     /**
-     * Records the backup's time in the data directory, from which the gateway reports it. A failure is only a warning,
-     * because the backup itself is usable, and may have been made on a machine that has no gateway.
+     * Writes the time of the backup to the data directory, so that the gateway can report the age of its last backup. A
+     * failure is only a warning, because the backup itself is usable, and may have been made on a machine that has no
+     * gateway.
      */
     private void stamp(Backups backups, Written backup) {
         try {

@@ -69,7 +69,10 @@ final class ConfigOptions {
         }
     }
 
-    /** Returns the options together with the file, which is the default one if {@code --config} is absent. */
+    /**
+     * Returns the sources of the configuration: the settings on the command line, and the configuration file. Without
+     * {@code --config}, that is normally the default file, if it exists.
+     */
     ConfigSource source() {
         Map<String, String> options = options();
         // A configuration file would contain the trust domain. A user who passes --trust-domain therefore intends to
@@ -96,8 +99,8 @@ final class ConfigOptions {
     /** @throws ConfigException if the configuration is invalid; the message lists all errors */
     GatewayConfig read() {
         ConfigSource source = source();
-        // Root must not use a file that another user controls, because it names the files that the command reads and
-        // writes.
+        // If the command runs as root, refuse a configuration file that another user controls. The configuration names
+        // the files that the command reads and writes, so that user could direct root to any file.
         Optional.ofNullable(source.file()).ifPresent(RootGuard::check);
         if (file == null && source.file() != null) {
             command.commandLine().getErr().println("Using the configuration in " + source.file());
@@ -120,7 +123,10 @@ final class ConfigOptions {
         }
     }
 
-    /** Returns whether there is neither a file, not even a default one, nor a setting. */
+    /**
+     * Returns whether there is no configuration at all: no setting on the command line, no {@code --config}, and no
+     * default configuration file.
+     */
     boolean isEmpty() {
         return options().isEmpty() && source().file() == null;
     }

@@ -75,8 +75,8 @@ public final class Main {
     }
 
     /**
-     * The default paths are computed on demand. That fails if the home directory's name is unusable, which must not
-     * break the commands that do not need them.
+     * Computes the default configuration and data directories on demand. The computation fails if the name of the home
+     * directory is unusable, and that must not break the commands that need neither directory.
      */
     private final Supplier<Optional<DefaultPaths>> defaultPaths;
 
@@ -102,8 +102,8 @@ public final class Main {
         int exitCode =
                 Arrays.asList(arguments).indexOf("verify") == 1 ? AuditVerifyCommand.NOT_CHECKED : ExitCode.FAILED;
         try {
-            // Prepare "serve" before anything else, because that installs the SIGHUP handler. Until then, a SIGHUP
-            // terminates the process.
+            // Prepare "serve" before anything else, because that installs the SIGHUP handler. A SIGHUP that arrives
+            // before the handler is installed terminates the process.
             Collection<?> commands = arguments.length > 0 && arguments[0].equals(SERVE)
                     ? List.of(ServeCommand.prepare(starter))
                     : commandsFor(arguments);
@@ -152,7 +152,10 @@ public final class Main {
         NettyDiagnostics.disable();
     }
 
-    /** Returns only the subcommand that the arguments name, if they name one, because building all is slow. */
+    /**
+     * Returns the subcommands to register with picocli. If the arguments name a subcommand, only that one is returned,
+     * because building the parsers for all of them slows down the start.
+     */
     private static Collection<Class<?>> commandsFor(String... arguments) {
         Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
         return named == null ? COMMANDS.values() : List.of(named);

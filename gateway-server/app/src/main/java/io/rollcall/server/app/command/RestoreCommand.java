@@ -52,7 +52,8 @@ final class RestoreCommand extends Subcommand {
             throw usageError("specify the store with --config FILE, or with --data-dir DIR for SQLite");
         }
         try (Backups backups = BackupCommand.open(config)) {
-            // Unlike config.read(), this does not print the name of the default file a second time.
+            // Use source().read(). When no --config is given, config.read() prints the name of the default
+            // configuration file, and open() above has already printed it.
             EnrollmentRestore filter = restore.filter(
                     config.isDataDirOnly() ? null : config.source().read());
             String summary =

@@ -71,8 +71,8 @@ final class ServeCommand extends Subcommand {
     }
 
     /**
-     * Installs the process's handlers for SIGHUP and for out-of-memory errors, and returns a command that can be run.
-     * An instance that picocli creates can only describe the command.
+     * Returns a {@code serve} command that is ready to run, after installing the process's handlers for SIGHUP and for
+     * out-of-memory errors. An instance that picocli creates by itself lacks this setup, and serves only to print help.
      */
     static ServeCommand prepare(Starter starter) {
         HangUpSignal hangUp = HangUpSignal.listen();

@@ -16,7 +16,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports an invalid command line briefly, and suggests a correction. */
 final class UsageErrorHandler implements IParameterExceptionHandler {
-    /** Corrections for likely guesses. */
+    /** Maps words that users often try as a subcommand to the argument that the error message suggests instead. */
     private static final Map<String, String> REPLACEMENTS = Map.of("help", "--help", "run", "serve", "start", "serve");
 
     @Override

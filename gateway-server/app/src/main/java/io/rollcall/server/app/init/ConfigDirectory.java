@@ -25,13 +25,16 @@ import java.util.Set;
 
 /** Creates files in a configuration directory, with permissions that do not depend on the umask. */
 record ConfigDirectory(Path path) {
-    /** The Debian package gives its configuration directory to root and to this group. */
+    /**
+     * The group of the Debian package's service user. The package's configuration directory is owned by root and by
+     * this group.
+     */
     private static final String SERVICE_GROUP = "rollcall";
 
     /** The users who may read a file. */
     enum Readers {
         OWNER,
-        /** The owner and, if the directory has one, the {@link #serviceGroup}. */
+        /** The file's owner, and also the members of the {@link #serviceGroup} if the directory has one. */
         GATEWAY,
         EVERYONE
     }
@@ -113,7 +116,11 @@ record ConfigDirectory(Path path) {
         return remaining.isEmpty() ? "" : ", and delete " + String.join(", ", remaining);
     }
 
-    /** Returns the group through which a gateway that does not own the directory reads its secrets. */
+    /**
+     * Returns the group {@code rollcall} if the directory is owned by root and by that group, as the Debian package
+     * sets it up. The gateway then does not own its secret files, and reads them as a member of the group. Returns
+     * empty for any other directory.
+     */
     Optional<GroupPrincipal> serviceGroup() throws IOException {
         PosixFileAttributes directory = Files.readAttributes(path, PosixFileAttributes.class);
         return Optional.of(directory.group())

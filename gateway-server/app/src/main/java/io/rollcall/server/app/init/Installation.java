@@ -136,8 +136,9 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
         String yaml = Files.readString(configFile);
         Matcher previous = TOKEN_LINE.matcher(yaml);
 
-        // Edit a copy, which keeps the file's owner and mode, and rename it at the end. The copy is written before
-        // admin.json, so that a read-only configuration leaves the old token in admin.json intact.
+        // Edit a copy of the configuration file, with the same owner and mode, and rename it over the original at the
+        // end. Write the copy before admin.json. If the configuration is read-only, the command then fails while
+        // admin.json still holds the old, working token.
         Path target = configFile.toRealPath();
         Path copy = target.resolveSibling(target.getFileName() + ".unfinished");
         Path admin = configFile.resolveSibling(ADMIN);
