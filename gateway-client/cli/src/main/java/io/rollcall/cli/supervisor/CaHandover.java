@@ -47,8 +47,9 @@ final class CaHandover {
     static final String REPLY = SupervisorStatus.PREFIX + "ca-reply-";
 
     /**
-     * A member answers one request at a time, and moves on to the next requester after this long. A single requester
-     * therefore cannot block the rest, or exhaust this node's write quota by changing its key.
+     * A member answers one request for the CA at a time, and moves on to the next requesting node after this long. One
+     * node therefore cannot block the other requests, or use up this member's write quota by publishing one new public
+     * key after another.
      */
     static final Duration TURN = Duration.ofSeconds(3);
 

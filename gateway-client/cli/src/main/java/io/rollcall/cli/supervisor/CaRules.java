@@ -15,14 +15,21 @@ final class CaRules {
             "a member that has the cluster's CA; if all have lost rollcall-ca.pem, read 'rollcall volume recover --help'";
 
     /**
+     * The result of comparing this node's CA with the members' CA.
+     *
      * @param waitingFor completes the sentence "The node is waiting for", or is empty if the server may start
-     * @param missingCa the fingerprint of the CA to request, or empty
+     * @param missingCa the fingerprint of the CA to request from the members, or empty
      */
     record Outcome(VolumeState state, String waitingFor, String missingCa) {}
 
     private CaRules() {}
 
-    /** @param ownCa the fingerprint of the CA on the volume, or empty */
+    /**
+     * Compares this node's CA with the CA that the other members publish, and returns what the node must do before its
+     * server starts.
+     *
+     * @param ownCa the fingerprint of the CA on the volume, or empty
+     */
     static Outcome followMembers(int self, VolumeState state, String ownCa, Peers peers) {
         Map<String, List<Integer>> idsByCa = peers.idsByCa(state.cluster());
         if (idsByCa.containsKey(ownCa)) {
@@ -54,8 +61,9 @@ final class CaRules {
     }
 
     /**
-     * Handles members that claim to use no CA, as in an adopted cluster. The claim may be false, so only a node that
-     * has never been ready and has no CA accepts it. A volume that has used TLS never turns it off.
+     * Handles members that claim to use no CA, as the members of an adopted cluster do. A false claim would make this
+     * node's server run in plain text. The claim is therefore accepted only if this node has never been ready and has
+     * no CA of its own.
      */
     private static Outcome followAdoptedMembers(VolumeState state, String ownCa) {
         if (state.phase().keepsData()) {

@@ -26,7 +26,10 @@ record Cluster(long epoch, String id, String serverId) {
         return !one.isEmpty() && !other.isEmpty() && !one.equals(other);
     }
 
-    /** Adds the server's ID, unless one is already known. */
+    /**
+     * Returns a copy with the cluster ID that the server has reported. If {@code serverId} is already known, it is
+     * kept.
+     */
     Cluster learn(String reportedId) {
         return serverId.isEmpty() ? new Cluster(epoch, id, reportedId) : this;
     }

@@ -126,8 +126,8 @@ public final class ClusterCa {
     }
 
     /**
-     * Issues the member's certificates if they are missing or outdated. Current files are not rewritten, so that a
-     * member can restart on a full disk.
+     * Issues the member's certificates if they are missing, or were issued for another host or by another CA. Files
+     * that are up to date are not rewritten, so that a member can restart on a full disk.
      */
     void certifyMember(String host) throws IOException {
         String trusted = trustedText();
@@ -135,8 +135,8 @@ public final class ClusterCa {
             Files.createDirectories(directory, permissions("rwx------"));
             write(directory.resolve("ca.pem"), trusted, "rw-r--r--");
         }
-        // During a state transfer, MariaDB 10.11.18 requires the common name of the joiner's certificate to be among
-        // its DNS names, so the certificate gets "root" as a DNS name too.
+        // When MariaDB 10.11.18 copies the data to a joining member (a state transfer), it requires the common name of
+        // that member's certificate to be among the certificate's DNS names. So "root" is a DNS name too.
         certify("member.pem", host, CertificateSpec.server(MEMBER_SUBJECT).host(MEMBER_USER));
         certify("server.pem", host, CertificateSpec.server("O=Rollcall,OU=server"));
     }
@@ -230,8 +230,8 @@ public final class ClusterCa {
     }
 
     /**
-     * Checks a CA that another node has sent. Once an unusable CA is on the volume, every start fails until an operator
-     * removes it.
+     * Checks a CA that another node has sent, before it is stored. If an unusable CA reached the volume, every start
+     * would fail until an operator removed it.
      *
      * @throws CertificateException with a message that completes the sentence "The CA"
      */

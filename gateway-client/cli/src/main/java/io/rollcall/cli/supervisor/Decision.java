@@ -9,15 +9,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The result of {@link MemberRules#decide}. The supervisor stores the state before it publishes the status or acts.
+ * The result of {@link MemberRules#decide}. The supervisor first stores {@code state} on the volume, and only then
+ * publishes {@code status} and performs the action.
  *
  * @param message explains the action in the log, or is empty
  * @param role the role of a server that starts or runs
- * @param peers the nodes in the view that the decision is based on, or empty without the gateway
+ * @param peers the other nodes that the gateway listed when the decision was made, or empty without the gateway
  * @param recovery this node's part in a recovery, if one is in progress
  * @param missingCa the fingerprint of the CA to request from the other members, or empty
- * @param donorSeenAt the supervisor's uptime when another member may last have been running, and so could have sent its
- *     data to this one
+ * @param donorSeenAt the supervisor's uptime at the last moment when another member's server might have been running. A
+ *     starting server needs a running member (a donor) to send it the data.
  * @param isStartComplete whether to report the start to the service manager, which lets a rolling restart continue with
  *     the next member
  */
@@ -42,7 +43,10 @@ record Decision(
         SERVE,
         /** Stop the server for a {@link Recovery}. */
         STOP,
-        /** Stop the server, end the session and move the data aside. Only then is the state stored. */
+        /**
+         * Stop the server, end the session and move the data aside. The volume's state is reset to that of a new node
+         * only after the data has been moved.
+         */
         START_OVER,
         /** Kill the server and exit, so that the service manager starts the supervisor again. */
         ABORT,
@@ -50,7 +54,10 @@ record Decision(
         REFUSE
     }
 
-    /** Returns the addresses that the server may contact: those of the ready members, or else the last known ones. */
+    /**
+     * Returns the addresses through which the server may join: those of the ready members or, if none is known to be
+     * ready, the member addresses that are stored on the volume.
+     */
     SortedMap<Integer, String> seeds() {
         List<Peers.Peer> ready = peers.orElse(Peers.NONE).ready(state.cluster());
         return ready.isEmpty() ? new TreeMap<>(state.peers()) : Peers.addresses(ready.stream());

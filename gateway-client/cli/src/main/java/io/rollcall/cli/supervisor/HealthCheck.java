@@ -17,8 +17,9 @@ final class HealthCheck {
     private static final int MAX_FAILURES = 3;
 
     /**
-     * How often a ready server's check may fail to start, as when the machine cannot create a process, before that
-     * counts as a failure. It says nothing about the server, but a server must not stay ready without checks forever.
+     * Sometimes the check command cannot be started at all, for example because the machine cannot create a process.
+     * That says nothing about the server, so a ready server stays ready this many times. Further attempts count as
+     * failures, because a server must not stay ready without checks forever.
      */
     private static final int MAX_SKIPPED_CHECKS = 60;
 
@@ -116,8 +117,9 @@ final class HealthCheck {
     }
 
     /**
-     * Returns the outcome of the checks so far. A lost quorum can make the supervisor stop the server, so it counts
-     * only after three checks in a row have reported it. A broken check or a short partition is not enough.
+     * Returns the outcome of the checks so far. If the result shows a lost quorum, the supervisor may stop the server.
+     * To rule out a short network partition, the result shows it only after three checks in a row have printed "quorum
+     * lost".
      */
     Observation.Health health() {
         OptionalLong term = isReady() ? leaderTerm : OptionalLong.empty();

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HealthEndpoint implements AutoCloseable {
     /**
-     * How long a stopping server keeps running after its probes begin to fail. That is enough for a load balancer that
-     * probes every second, and removes a server after two failures.
+     * How long the server keeps running after {@code /ready} has begun to answer 503 for a planned stop. That gives a
+     * load balancer time to remove the server, if it probes every second and acts after two failures.
      */
     private static final Duration BALANCER_DELAY = Duration.ofSeconds(3);
 
@@ -51,8 +51,9 @@ public final class HealthEndpoint implements AutoCloseable {
     }
 
     /**
-     * Prepares for a stop of the server. Both probes fail from now on, and {@code unlist} reports the stop to the
-     * gateway. If the server was ready, this method then waits briefly, so that its clients can move to another one.
+     * Prepares for a stop of the server. From now on, {@code /ready} and {@code /leader} answer 503, and {@code unlist}
+     * reports the stop to the gateway. If the server was ready, this method then waits briefly, so that its clients can
+     * move to another server.
      */
     void drain(Subprocess process, Runnable unlist) {
         boolean wasReady = isReady;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the host of a supervised server whose {@code --address} has none. */
+/** Chooses the IP address that a supervised server advertises if {@code --address} gives only a port. */
 public final class LocalAddress {
     private LocalAddress() {}
 
@@ -44,8 +44,9 @@ public final class LocalAddress {
                     break; // The network came up during the call.
                 }
                 String host = client.localAddress();
-                // If the gateway is on this machine, it responds at the loopback address even while the network is
-                // down. A member must not give up its previous address for that one.
+                // If the gateway runs on this machine, it responds at the loopback address even while the network is
+                // down. A member must not replace its previous address with a loopback address, which the other
+                // machines cannot reach.
                 if (previous.isEmpty() || !Host.isLoopback(host)) {
                     log.accept("using the address " + host + (previous.isEmpty() ? "" : " instead of " + previous));
                     return host;

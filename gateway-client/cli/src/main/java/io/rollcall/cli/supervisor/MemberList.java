@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The IDs in {@code --members}. Only these nodes become peers and receive the cluster's CA, and a {@link Recovery}
- * waits for all of them. An empty list admits every node. It is allowed only in an adopted cluster, which has no CA to
- * protect.
+ * The node IDs in {@code --members}. Only these nodes become peers and receive the cluster's CA, and a {@link Recovery}
+ * waits for all of them. An empty list admits every node, so it is allowed only in an adopted cluster (one that was
+ * formed without Rollcall), which has no CA key to protect.
  */
 record MemberList(List<Integer> ids) {
     MemberList {

@@ -41,8 +41,8 @@ import java.util.OptionalInt;
  */
 final class MemberRules {
     /**
-     * How long a member waits for an unreachable gateway before it restarts its server anyway. The wait gives the
-     * gateway a chance to show a reason not to start, such as a reset of the cluster.
+     * How long a member waits for an unreachable gateway before it restarts its server without the gateway. The member
+     * waits at all because the gateway might know a reason not to start, such as a reset of the cluster.
      */
     private static final Duration GATEWAY_WAIT = Duration.ofSeconds(10);
 
@@ -56,8 +56,9 @@ final class MemberRules {
     private static final Duration DONOR_WAIT = Duration.ofMinutes(1);
 
     /**
-     * How long a member that is not ready and cannot reach the gateway holds up a rolling restart. Without the gateway,
-     * it cannot find out whether other members are ready; see {@link #isStartComplete}.
+     * A rolling restart continues with the next member when this one has reported its start to the service manager. If
+     * this server is not ready and the gateway is unreachable, the report is delayed by this long, because the
+     * supervisor cannot find out whether any other member is ready. See {@link #isStartComplete}.
      */
     private static final Duration UNOBSERVED_START_WAIT = Duration.ofMinutes(2);
 
@@ -72,7 +73,11 @@ final class MemberRules {
     private String blockedBy = "";
     private String missingCa = "";
 
-    /** @param name such as {@code orders/node/2} */
+    /**
+     * The node for which the decisions are made.
+     *
+     * @param name such as {@code orders/node/2}
+     */
     record Self(int id, String name, HostPort address, MemberOptions options) {}
 
     private MemberRules(Self self, Decision previous, Observation now) {
@@ -126,7 +131,8 @@ final class MemberRules {
                                 + namespace.bootstrapPolicy());
             }
             if (now.hasData()) {
-                // Members are adopted independently of each other, so they cannot agree on a random cluster ID.
+                // The members of an existing cluster are adopted independently of each other. They cannot agree on a
+                // random cluster ID, so all use the fixed ID "adopted".
                 state = state.in(Phase.ADOPTING, new Cluster(namespace.epoch(), "adopted", ""))
                         .with(Mark.WITHOUT_CA, true);
             }
@@ -174,9 +180,9 @@ final class MemberRules {
     private Decision withGateway(ClusterView view) {
         boolean isBootstrapNode = view.bootstrapNodeId().equals(OptionalInt.of(self.id()));
         if (state.phase() == Phase.BOOTSTRAPPING) {
-            // The gateway may have confirmed the bootstrap although a crash lost its reply, so consult the view. If the
-            // bootstrap is not confirmed, a stopped server starts over, because its data may be incomplete. A running
-            // server that has lost the grant is killed, because it would be a second cluster.
+            // The gateway may have confirmed the bootstrap just before this supervisor crashed, so check the view. If
+            // the bootstrap is unconfirmed and the server is stopped, its data may be incomplete, and the node starts
+            // over. If the server is running but the grant is lost, kill it, or it would form a second cluster.
             boolean holdsGrant =
                     isBootstrapNode && view.epoch() == state.cluster().epoch();
             if (holdsGrant && view.bootstrapConfirmed()) {
@@ -190,7 +196,8 @@ final class MemberRules {
         }
         rememberPeers();
         if (now.server().isPresent()) {
-            // The server runs and the gateway accepts its session, so it may again restart without the gateway.
+            // The server runs and the gateway accepts this node's session, so any earlier reason not to start is gone.
+            // The next restart may happen while the gateway is down.
             state = state.with(Mark.NEEDS_GATEWAY, false);
             return serve(now.server().get());
         }
@@ -206,9 +213,13 @@ final class MemberRules {
     }
 
     /**
-     * Stores the other members' addresses, for a start without the gateway. They normally replace the stored ones.
-     * During a full stop, however, the members leave the view one by one, so an empty list never replaces them. A
-     * server that uses {@link Recovery} must find all members, so it also keeps the address of each absent one.
+     * Stores the other members' addresses on the volume, so that the server can restart while the gateway is down. The
+     * addresses in the gateway's view normally replace the stored ones, with two exceptions:
+     *
+     * <ul>
+     *   <li>If the view has no other member, as when the whole cluster is stopping, the stored addresses are kept.
+     *   <li>A server that uses {@link Recovery} must find all members, so the address of an absent member is kept.
+     * </ul>
      */
     private void rememberPeers() {
         if (state.phase() == Phase.NEW) {
@@ -219,22 +230,23 @@ final class MemberRules {
             state.peers().forEach(known::putIfAbsent);
         }
         state = state.withPeers(known);
-        // Learn the server's own cluster ID from the ready members. This node's very first check can then detect data
-        // that belongs to another cluster.
+        // The server has its own ID for the cluster, which the ready members publish. Store it now, so that this node's
+        // very first check can detect data that belongs to another cluster.
         for (Peer peer : peers.ready(state.cluster())) {
             state = state.in(state.phase(), state.cluster().learn(peer.cluster().serverId()));
         }
     }
 
-    /** Chooses the role of a stopped server, in an epoch whose cluster exists. */
+    /** Chooses the role in which to start the server, after the gateway has confirmed that the cluster exists. */
     private Decision findRole() {
         Optional<Decision> conflict = checkAddress().or(this::checkCluster);
         if (conflict.isPresent()) {
             return conflict.get();
         }
         if (state.phase() == Phase.FORCING) {
-            // No node can join a forced cluster before this server has passed a check, which ends the phase FORCING. If
-            // the cluster has another member anyway, this volume must be a snapshot from before that check.
+            // After 'rollcall volume recover', no node can join until this server has passed a check, and that check
+            // ends the phase FORCING. If the cluster already has another member, this volume must therefore be an old
+            // snapshot, taken before the check.
             return peers.members(state.cluster()).findAny().isEmpty() ? start(Role.FORCE) : retire(Phase.COPY);
         }
         List<Peer> ready = peers.ready(state.cluster());
@@ -242,10 +254,12 @@ final class MemberRules {
             state = state.in(Phase.JOINING, ready.get(0).cluster());
             rememberPeers();
         }
-        // During an adoption, the other members may be running without a supervisor, and would never offer a position.
+        // A recovery waits until every member has published the position of its data. During an adoption, the other
+        // members may still run without a supervisor and would never publish one, so skip the recovery.
         boolean needsRecovery = self.options().usesRecovery() && state.phase() != Phase.ADOPTING;
-        // A node with data starts even if no member is ready, unless the server needs a recovery. That includes a node
-        // that has never been ready: it may already be a voter, whose vote the members need for a quorum.
+        // A node with data starts even if no member is ready, unless its server needs a recovery. That also holds for a
+        // node that has never been ready, because the cluster may have added it as a voter already, and may need its
+        // vote for a quorum.
         if (!ready.isEmpty() || (now.hasData() && !needsRecovery)) {
             return start(mayRestart() ? Role.RESTART : Role.JOIN);
         }
@@ -287,8 +301,9 @@ final class MemberRules {
     private Optional<Decision> checkCluster() {
         List<Peer> others = peers.participants().toList();
         Cluster own = state.cluster();
-        // A joining node took its cluster ID from a node that claimed to be a ready member. If no ready node has that
-        // ID anymore, the claim may have been false, so this node may start over.
+        // A joining node has copied its cluster ID from a node that claimed to be a ready member. If no ready node has
+        // that ID anymore, the claim may have been false. This node is then allowed to move its data aside and join
+        // again, instead of waiting for an operator.
         boolean wasMisled = state.phase() == Phase.JOINING && peers.ready(own).isEmpty();
         // If a peer's --members omits this node, a recovery would ignore this node's writes, so the node waits. A
         // server that has data and needs no recovery starts anyway, because the cluster may need its vote.
@@ -311,9 +326,9 @@ final class MemberRules {
     }
 
     /**
-     * Takes part in a recovery by publishing how recent this node's data is (S2). The other members then rely on this
-     * server staying stopped, even if the supervisor crashes. The volume is therefore marked before the position is
-     * published.
+     * Takes part in a recovery by publishing how recent this node's data is (its position; S2). Once the other members
+     * have seen the position, they rely on this server staying stopped, even if the supervisor crashes and restarts.
+     * The volume therefore gets the mark {@code OFFERED} before the position is published.
      */
     private Decision offerPosition() {
         state = state.with(Mark.OFFERED, true);
@@ -337,9 +352,10 @@ final class MemberRules {
     }
 
     /**
-     * Returns whether this node may publish its position. An empty directory may be a lost disk, or a volume that is
-     * merely not mounted. If an unmounted volume reported "no data", the recovery could lose the latest writes. An
-     * empty directory therefore takes part only if the node has enrolled in it, or an operator has confirmed the loss.
+     * Returns whether this node may publish its position. An empty directory can mean that the disk was lost, or merely
+     * that the volume is not mounted. If an unmounted volume reported "no data", the recovery could choose a member
+     * that lacks the latest writes. An empty directory therefore takes part only if it holds the node's credentials,
+     * which proves that it is mounted, or if an operator has confirmed the loss.
      */
     private boolean mayOffer(Recovery offer) {
         return offer.own().position() != Recovery.NO_DATA
@@ -356,7 +372,8 @@ final class MemberRules {
             return act(Action.REFUSE, VolumeRules.describeOtherCluster(health.cluster(), cluster.serverId()));
         }
         if (health.hasPassed()) {
-            // Only the gateway can confirm a bootstrap, because the grant may have expired in the meantime.
+            // A passed check makes the node a member, except during a bootstrap. The grant may have expired in the
+            // meantime, so a bootstrapping node stays in its phase until the gateway confirms the grant.
             Phase phase = state.phase() == Phase.BOOTSTRAPPING ? Phase.BOOTSTRAPPING : Phase.MEMBER;
             state = state.in(phase, cluster).with(Mark.OFFERED, false).with(Mark.EMPTIED, false);
         }
@@ -370,8 +387,8 @@ final class MemberRules {
     }
 
     /**
-     * Returns whether a running server must stop so that a recovery can read its position, which is possible only while
-     * it is stopped. That applies to a server without a quorum once all members are registered and none is ready. While
+     * Returns whether to stop a running server for a recovery, which can read the position of the data only while the
+     * server is stopped. A server without a quorum is stopped once all members are registered and none is ready. While
      * a member is missing, no recovery could finish, so the server keeps running and may regain its quorum.
      */
     private boolean mustStopForRecovery(Server server) {
@@ -394,20 +411,22 @@ final class MemberRules {
     }
 
     /**
-     * Returns whether the server may start in the role {@code RESTART}, in which it can restore its old quorum. After
-     * this node has offered its position, it may not, because that quorum would compete with the recovered cluster.
+     * Returns whether the server may start in the role {@code RESTART}, in which it can form a quorum with its former
+     * peers. That is forbidden once this node has published its position for a recovery. Another member may already
+     * have formed the cluster again, and the old quorum would be a second cluster.
      */
     private boolean mayRestart() {
         return (state.phase() == Phase.MEMBER || state.phase() == Phase.ADOPTING) && !state.has(Mark.OFFERED);
     }
 
     /**
-     * Returns whether the node can rely on its volume for the cluster's CA, or for the fact that there is none. A
-     * volume without data is not reliable, because its CA may be left over from an earlier cluster.
+     * Returns whether the volume reliably shows which CA the cluster uses, or that the cluster uses none. If not, the
+     * node must learn that from the other members. A volume without data is not reliable, because its CA may be left
+     * over from an earlier cluster.
      */
     private boolean knowsCa() {
         // A node that has never been ready may have received its CA from a dishonest node, or missed a replacement of
-        // the CA. Before it starts, it compares its CA with that of the ready members.
+        // the CA. Before its server starts, the node therefore compares its CA with that of the ready members.
         boolean mustCompare = state.phase() == Phase.JOINING
                 && role.isEmpty()
                 && !peers.ready(state.cluster()).isEmpty();
@@ -427,7 +446,10 @@ final class MemberRules {
         return outcome.waitingFor();
     }
 
-    /** Every start passes through here, so that a member which has lost its CA never runs in plain text (S5). */
+    /**
+     * Starts the server in the given role, or waits if the node does not have the cluster's CA yet. Every start passes
+     * through here, so that a member which has lost its CA never runs in plain text (S5).
+     */
     private Decision start(Role next) {
         boolean mayCreateCa = next == Role.BOOTSTRAP || next == Role.FORCE;
         blockedBy = mayCreateCa || knowsCa() ? "" : awaitCa();
@@ -442,8 +464,9 @@ final class MemberRules {
     }
 
     /**
-     * Waits for the given event, and publishes it as the reason. From now on, the server may not start without the
-     * gateway, because an outage would hide that reason.
+     * Waits for the given event, and publishes it as the reason why the server is not running. Also forbids a start
+     * without the gateway from now on. During an outage, the supervisor could not see whether the obstacle still
+     * exists, and would start the server in spite of it.
      */
     private Decision block(String event) {
         blockedBy = event;
@@ -462,9 +485,9 @@ final class MemberRules {
     }
 
     /**
-     * Handles the gateway's refusal of the node's key. For an enrolled node, the refusal is final, and the volume
-     * records it. An external CA also revokes certificates that it has merely replaced, so its node may return with a
-     * new one.
+     * Stops the node because the gateway has refused its key as replaced or revoked. If the gateway issued the
+     * credentials, the refusal is final, and is recorded on the volume. If an external CA issued them, the revocation
+     * may be part of a routine renewal, so the node may return with a new certificate.
      */
     private Decision lockOut() {
         state = state.with(Mark.NEEDS_GATEWAY, true);
@@ -474,8 +497,9 @@ final class MemberRules {
     }
 
     /**
-     * Puts the volume into a phase in which no server starts, and refuses to run. The phase is stored, because at the
-     * next start the gateway may be unreachable, or restored from a backup that does not know the reason.
+     * Puts the volume into a phase in which no server starts, so that the supervisor exits. The phase is stored on the
+     * volume because the gateway may be unable to repeat its refusal at the next start: it may be unreachable, or
+     * restored from an older backup.
      */
     private Decision retire(Phase reason) {
         state = state.in(reason);
@@ -500,8 +524,9 @@ final class MemberRules {
 
     /**
      * Returns whether to report the start as complete to the service manager. A rolling restart stops the next member
-     * after that report, so it normally waits until this server is ready. If no other member is ready, as after a full
-     * stop, the report comes at once, because this server cannot become ready until the next one has started.
+     * after that report, so the report normally waits until this server is ready. If no other member is ready, as after
+     * a stop of the whole cluster, the report is sent at once, because this server cannot become ready until more
+     * members have started.
      */
     private boolean isStartComplete(Action action) {
         if (action != Action.WAIT && action != Action.SERVE) {

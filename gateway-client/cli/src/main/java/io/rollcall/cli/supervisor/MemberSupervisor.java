@@ -82,8 +82,8 @@ public final class MemberSupervisor {
                 apply(now, !decision.message().equals(previous.message()));
             }
         } catch (IOException | RuntimeException e) {
-            // Report no failure if the supervisor is being stopped. The stop interrupts this thread, but it can also
-            // surface as an exception, if it ends the server or aborts a write to the volume.
+            // An orderly stop of the supervisor interrupts this thread. The stop can also cause an exception here, by
+            // ending the server or aborting a write to the volume. Do not report that to the gateway as a failure.
             if (membership != null && !Thread.currentThread().isInterrupted()) {
                 membership.recordFailure(FileErrors.describe(e));
             }
@@ -163,8 +163,9 @@ public final class MemberSupervisor {
     }
 
     /**
-     * Stores the decision's state on the volume. If that fails for an established member whose server is starting or
-     * running, the failure is only logged. Its disk may be full, and the server can still serve reads.
+     * Stores the decision's state on the volume. A failed write normally ends the supervisor. It is only logged if the
+     * node is already a member and its server is starting or running, because a server with a full disk can still serve
+     * reads.
      */
     private void store() throws IOException {
         try {

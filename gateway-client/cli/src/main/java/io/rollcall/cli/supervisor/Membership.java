@@ -52,7 +52,7 @@ final class Membership {
                         .isPresent());
     }
 
-    /** Returns why there is no view. */
+    /** Returns the state of the session that explains why {@link #view} is empty. */
     Session obstacle() {
         SessionLoop loop = session.loop();
         SessionState state = loop.state();
@@ -68,10 +68,13 @@ final class Membership {
         return hasFailed ? Session.UNAVAILABLE : Session.CONNECTING;
     }
 
-    /** Sends the status in the background if it has changed. */
+    /**
+     * Publishes the supervisor's status and the messages of the {@link CaHandover} as the node's metadata. They are
+     * sent in the background, and only if they have changed.
+     */
     void publish(Decision decision, Map<String, String> handover) {
-        // A gateway that has lost its state takes over the epoch that a member reports (B7). Report none during a
-        // bootstrap, because the cluster does not exist until the gateway has confirmed it.
+        // A gateway that has lost its state learns the current epoch from the members that register (B7). A
+        // bootstrapping node reports no epoch, because its cluster does not exist until the gateway has confirmed it.
         if (decision.state().phase() != Phase.BOOTSTRAPPING) {
             session.loop().setMemberOfEpoch(decision.state().cluster().epoch());
         }
@@ -104,7 +107,7 @@ final class Membership {
         session.reports().setUnready(hasReportedReady);
     }
 
-    /** Makes {@link #close} end the session as failed. */
+    /** Records why the supervisor is failing. {@link #close} then reports this failure instead of an orderly stop. */
     void recordFailure(String failure) {
         this.failure = Optional.of(failure);
     }

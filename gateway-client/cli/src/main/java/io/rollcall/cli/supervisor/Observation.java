@@ -11,12 +11,12 @@ import java.util.UUID;
  *
  * @param hasData whether the server's directory holds anything
  * @param ca the fingerprint of the volume's {@link ClusterCa}, or empty
- * @param namespace present if a new node has reached the gateway before it registers
- * @param view present while the session is {@code REGISTERED}, and includes that registration
+ * @param namespace the namespace's epoch and bootstrap policy. Only a new node reads them, before it registers.
+ * @param view the gateway's view of the namespace, if the session is {@code REGISTERED} and the view lists this node
  * @param server present while the server runs
- * @param position present if the previous decision was to read it
+ * @param position the output of the position command, if the previous decision was to run it
  * @param uptime the time since the supervisor started
- * @param random a new value each time, for cluster IDs and tickets
+ * @param random a new value each time, for cluster IDs and for the random numbers of a {@link Recovery}
  */
 record Observation(
         boolean hasData,
@@ -34,11 +34,14 @@ record Observation(
         /** The gateway has not responded yet. That need not be an outage, because either machine may just be slow. */
         CONNECTING,
         /**
-         * The gateway is unreachable, or has refused the node for a reason that may only result from its own loss of
-         * data.
+         * The gateway is unreachable, or has refused the node for a reason that is not final. For example, a gateway
+         * that has lost its data may not know the node.
          */
         UNAVAILABLE,
-        /** Another session of this node is active. It may be left over from a crash. */
+        /**
+         * The gateway lists another active session for this node ID. It may only be left over from a crash of this
+         * node.
+         */
         CONTESTED,
         /** Another session of this node keeps sending heartbeats, so a second process is running as this node. */
         DUPLICATE,

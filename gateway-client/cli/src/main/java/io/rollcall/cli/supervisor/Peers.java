@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The other nodes of the current epoch that hold a lease and are leader-eligible. Only those of the volume's cluster
- * and within {@code --members} are ever passed to the server.
+ * The other nodes of the current epoch that hold a lease and are leader-eligible. The server receives a node's address
+ * only if {@code --members} includes the node, and the node does not belong to a different cluster.
  */
 record Peers(List<Peer> all) {
     static final Peers NONE = new Peers(List.of());
@@ -42,8 +42,8 @@ record Peers(List<Peer> all) {
         }
 
         /**
-         * Returns whether the node's server runs. The published role alone does not show that, because a member that
-         * has started without the gateway can become ready before it publishes its role.
+         * Returns whether the node's server runs. A node normally publishes a role when it starts its server. A member
+         * that has started without the gateway can report ready before it publishes the role, so readiness counts too.
          */
         boolean hasStarted() {
             return isReady() || !status.role().isEmpty();
@@ -118,7 +118,10 @@ record Peers(List<Peer> all) {
                 .toList();
     }
 
-    /** Returns the members, and the joining nodes that have not published a cluster yet but may have begun to join. */
+    /**
+     * Returns the cluster's members, and also the joining nodes that have not published a cluster ID yet. The servers
+     * of those nodes may already have begun to join.
+     */
     Stream<Peer> membersAndCandidates(Cluster own) {
         return Stream.concat(
                 members(own),
@@ -129,8 +132,9 @@ record Peers(List<Peer> all) {
     }
 
     /**
-     * Returns the active nodes whose server runs or that take part in a recovery. Only these can block this node's
-     * start. A node that is merely waiting, for example with another cluster's data, must not block the members.
+     * Returns the active nodes whose server runs or that take part in a recovery. Only a conflict with one of these
+     * nodes delays this node's start. A node that is merely waiting, for example because it has another cluster's data,
+     * must not keep the real members from starting.
      */
     Stream<Peer> participants() {
         return all.stream()
@@ -139,8 +143,8 @@ record Peers(List<Peer> all) {
     }
 
     /**
-     * Returns the statuses that a recovery must consider, by node ID. They include a node of this cluster that
-     * {@code --members} omits, because that node may have the latest writes.
+     * Returns what the active nodes have published for a recovery, by node ID. A node of this cluster is included even
+     * if {@code --members} omits it, because it may have the latest writes.
      */
     Map<Integer, SupervisorStatus> statuses(Cluster own) {
         return all.stream()

@@ -29,7 +29,10 @@ public record Recipe(
         Duration checkTimeout,
         Duration stopTimeout) {
 
-    /** Checks now that the program exists, so that a node whose server cannot start never takes the bootstrap grant. */
+    /**
+     * Validates the recipe. It checks that the program exists before the node registers, so that a node whose server
+     * cannot start never takes the bootstrap grant.
+     */
     public Recipe {
         String program = command.get(0);
         String directories = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
@@ -47,7 +50,10 @@ public record Recipe(
         }
     }
 
-    /** Adds to the node's metadata what the gateway needs to show the cluster's software, and to choose its advice. */
+    /**
+     * Adds the program's name and the way in which it recovers from a full stop to the node's metadata. The gateway
+     * shows the name, and chooses its advice for a broken cluster by the way of recovery.
+     */
     public NodeDescription describe(NodeDescription node, boolean hasVolume) {
         Map<String, String> metadata = new HashMap<>(node.metadata());
         metadata.put(SupervisorStatus.PROGRAM_KEY, Printable.line(new File(command.get(0)).getName()));

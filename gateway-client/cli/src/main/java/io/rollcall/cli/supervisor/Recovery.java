@@ -25,15 +25,16 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>The offers alone would not prove that all servers are stopped, because a delayed request or a restored gateway can
- * bring back the old offer of a node that is running. The round does prove it. Each member drew its ticket before any
- * member published the round, and still held that ticket when it published the round itself. All servers were therefore
- * stopped at the same moment, at these positions.
+ * bring back the old offer of a node that is running. Equal rounds do prove it. A member discards its ticket when its
+ * server starts. The round depends on every ticket, so each server was stopped before the first member published the
+ * round, and stayed stopped until its own member published it. All servers were therefore stopped at the same moment,
+ * at these positions.
  *
- * @param hasConceded whether this node, with its current ticket, has published a round that another node wins
+ * @param hasConceded whether this node has agreed that another node wins, by publishing a round with its current ticket
  * @param missing what the recovery waits for, or empty if this node must recover now
  */
 record Recovery(Offer own, boolean hasConceded, String missing) {
-    /** The position of empty or partial data, which never wins. */
+    /** The position that a member reports if its data is missing or incomplete. That member is never chosen. */
     static final long NO_DATA = -1;
 
     static final String POSITION = "(-1|\\d{1,18})";
@@ -47,14 +48,14 @@ record Recovery(Offer own, boolean hasConceded, String missing) {
         return new Recovery(new Offer(self, position, ticket, 0), false, "the other members");
     }
 
-    /** Returns the text to publish after each call of {@link #advance}. */
+    /** Returns this node's position, ticket and round as the text that it publishes in its metadata. */
     String offer() {
         return "position " + own.position() + ", ticket " + Long.toHexString(own.ticket()) + ", round "
                 + Long.toHexString(own.round());
     }
 
     /**
-     * Returns this node's part after it has seen the other offers.
+     * Compares the positions that the members have published, and returns this node's next state in the recovery.
      *
      * @param others what the other nodes have published, by id. It may be outdated or malformed.
      * @param freshTicket a random number that has not been used yet
@@ -93,8 +94,9 @@ record Recovery(Offer own, boolean hasConceded, String missing) {
         }
         long round = offers.stream().mapToLong(Offer::ticket).sum();
         boolean isWinner = winner.node() == own.node();
-        // This node now wins, but has earlier confirmed a round that another node won, and that node may have started.
-        // A new ticket changes the round, so all members must confirm again, which they do only while stopped.
+        // If this node has the highest position now, but agreed earlier that another node wins, that node may have
+        // started its server. Draw a new ticket in that case. It changes the round (the sum of all tickets), so every
+        // member must confirm again, which a member does only while its server is stopped.
         long ticket = isWinner && hasConceded ? freshTicket : own.ticket();
         Offer next = new Offer(own.node(), own.position(), ticket, round);
         if (!isWinner) {

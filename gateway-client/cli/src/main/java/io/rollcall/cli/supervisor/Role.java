@@ -6,7 +6,10 @@ import java.util.Locale;
 enum Role {
     /** Create the cluster in an empty directory. */
     BOOTSTRAP,
-    /** Join the peers. The directory may hold data, but the server must not use it to restore its earlier quorum. */
+    /**
+     * Join the running members. The directory may hold data, but the server must not use that data to form a quorum
+     * with its former peers.
+     */
     JOIN,
     /** Continue as a member, with the existing data. */
     RESTART,

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * so it never bootstraps or leads the namespace's cluster (B8).
  */
 public final class ServiceSupervisor {
-    /** The gateway forgets a failed service after {@code failed-retention}, so a lasting failure is reported again. */
+    /**
+     * The gateway removes a failed service from its node list after {@code failed-retention}. A service that keeps
+     * failing therefore repeats its report at this interval, to stay visible.
+     */
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(10);
 
     private final LocalNode node;
@@ -20,8 +23,8 @@ public final class ServiceSupervisor {
     private @Nullable NodeSession session;
 
     /**
-     * When a failure was last reported. It begins at the start, so a new service has one {@link #REPORT_INTERVAL} to
-     * pass its first check.
+     * When a failure was last reported to the gateway. The initial value is the supervisor's start, so a new service
+     * has one {@link #REPORT_INTERVAL} to pass its first check before it is reported as failed.
      */
     private long reportedAt = System.nanoTime();
 

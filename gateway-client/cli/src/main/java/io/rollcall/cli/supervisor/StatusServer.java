@@ -35,9 +35,9 @@ import java.util.function.ToIntFunction;
 /**
  * An HTTP server that answers one request per connection, with only a status code.
  *
- * <p>Anyone who reaches the port can hold connections open. If the server refused new connections at its limit, a load
- * balancer would drop a healthy member. The server therefore closes its oldest connection instead, which is unlikely to
- * be a probe, because a probe takes only a moment.
+ * <p>Anyone who reaches the port can hold connections open until the limit is reached. If the server then refused new
+ * connections, a load balancer's probes would fail, and it would drop a healthy member. The server closes its oldest
+ * connection instead. That is unlikely to be a probe, because a probe takes only a moment.
  */
 final class StatusServer implements AutoCloseable {
     static final int MAX_CONNECTIONS = 256;
@@ -46,7 +46,7 @@ final class StatusServer implements AutoCloseable {
     private final ToIntFunction<String> statusOfPath;
     private final EventLoopGroup eventLoop;
 
-    /** The oldest comes first. Only the event loop's single thread uses this queue. */
+    /** The open connections, oldest first. Only the event loop's single thread uses this queue. */
     private final Queue<Channel> connections = new ArrayDeque<>();
 
     /**
@@ -110,7 +110,10 @@ final class StatusServer implements AutoCloseable {
             context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         }
 
-        /** Load balancers routinely end a probe with a reset, which must not fill the log. */
+        /**
+         * Closes the connection without logging the error, because load balancers routinely end a probe with a TCP
+         * reset.
+         */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             context.close();

@@ -26,8 +26,8 @@ final class Subprocess {
     private static final int NOT_FOUND = 127;
 
     /**
-     * How long to wait before the server's exit counts as a crash. A signal to the whole process group, such as Ctrl-C,
-     * can stop the server just before it interrupts the supervisor.
+     * How long to wait before the server's exit counts as a crash. Ctrl-C signals the whole process group, so the
+     * server can exit just before the supervisor notices that it is being stopped too.
      */
     private static final long SIGNAL_DELAY_MILLIS = 250;
 
@@ -38,8 +38,8 @@ final class Subprocess {
     private static final String SAVED = "ROLLCALL_SAVED_";
 
     /**
-     * A script that copies the server's output to the supervisor's, and discards it once that is closed. A server that
-     * wrote there directly would be killed by SIGPIPE.
+     * A script that copies the server's output to the supervisor's standard output. If the reader of that output goes
+     * away, the script discards the rest. Without the script, the server's next write would kill it with SIGPIPE.
      */
     private static final String LOG_RELAY = "trap '' HUP INT QUIT PIPE TERM USR1 USR2 ALRM; cat || exec cat >/dev/null";
 
@@ -166,7 +166,8 @@ final class Subprocess {
 
     /** Sends SIGTERM, and SIGKILL after the timeout. Ignores interrupts, so that the server never outlives the call. */
     void stop(Duration timeout, Consumer<String> log) {
-        // If the command is a script that does not use exec, the server is among these processes.
+        // If the command is a script that does not use exec, SIGTERM reaches only the script, and the real server is
+        // one of its descendants. List them now, so that they can be killed after the script has exited.
         List<ProcessHandle> descendants =
                 process.isAlive() ? process.descendants().toList() : List.of();
         process.destroy();

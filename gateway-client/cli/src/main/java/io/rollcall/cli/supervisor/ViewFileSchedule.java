@@ -29,8 +29,8 @@ final class ViewFileSchedule {
     }
 
     /**
-     * Returns whether a live node has disappeared. The node may have been revoked, which the server must learn at once
-     * (W3). A view does not show why a node is gone, so every removal skips the pause.
+     * Returns whether a live node has disappeared from the view. If it was revoked, the server must learn that at once
+     * (W3). A view does not show why a node is gone, so the file is rewritten immediately after every removal.
      */
     private static boolean hasRemoval(ClusterView before, ClusterView after) {
         return !after.allNodes().keySet().containsAll(before.nodes().keySet());

@@ -58,7 +58,10 @@ public final class Volume implements AutoCloseable {
     private static final Pattern EXPECTED_NAME =
             Pattern.compile("data|data\\.abandoned-\\d+|rollcall-.*|credentials|lost\\+found|\\..*");
 
-    /** Refuses a state file with an unknown or missing field, because that field might be one that forbids a start. */
+    /**
+     * Reads and writes the file {@code rollcall-state}. It refuses an unknown or missing field, because ignoring that
+     * field could start a server that must stay stopped.
+     */
     private static final JsonMapper JSON = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
@@ -95,8 +98,8 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * Keeps root from using another user's volume. The owner of the supervisor's files counts, because the mount point
-     * itself often belongs to root even if another user runs the member.
+     * Keeps root from using another user's volume. The check looks at the owner of the supervisor's own files, because
+     * the mount point itself often belongs to root even if another user runs the member.
      *
      * @throws OtherUserException if this process runs as root, and the volume is another user's
      */
@@ -171,10 +174,10 @@ public final class Volume implements AutoCloseable {
 
     /**
      * Implements {@code rollcall volume recover} (S4). It opens a new epoch at the gateway, and then marks the volume
-     * so that its server forms the cluster alone. After a crash between the two steps, the volume still belongs to the
-     * ended epoch, and is refused like those of the other members.
+     * so that its server forms the cluster alone. A crash between the two steps is safe: the volume still belongs to
+     * the ended epoch, so no server starts on it.
      *
-     * @param endedEpoch the epoch to end, or 0 for that of the volume
+     * @param endedEpoch the epoch to end, or 0 to end the epoch that is stored on the volume
      * @param isAdoption whether the data is from a cluster that was formed without Rollcall, and gets no CA
      * @return the new epoch
      */

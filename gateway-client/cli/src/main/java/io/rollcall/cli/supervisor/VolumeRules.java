@@ -37,8 +37,9 @@ final class VolumeRules {
 
     /**
      * Requires {@code --members}, because without it any node of the namespace could request the cluster's CA. Only a
-     * member that holds adopted data may omit the list, since its cluster has no CA. An empty node needs the list even
-     * to join that cluster, or it would believe any node which claims that the cluster has no CA.
+     * member with adopted data may omit the list, since an adopted cluster has no CA. A new, empty node needs the list
+     * even to join an adopted cluster. Without it, any node could falsely claim that the cluster has no CA, and so make
+     * the new node run without TLS.
      */
     private static Optional<String> checkMemberList(VolumeState state, boolean mayAdopt, MemberList members) {
         boolean holdsAdoptedData =
@@ -51,9 +52,9 @@ final class VolumeRules {
     }
 
     /**
-     * Refuses a volume whose data does not match its phase, because only an operator can resolve that. If a new volume
-     * has data, it may be another cluster's, and a join would overwrite it. If a member has no data, a mount may be
-     * missing, and the member would return without the writes that it has acknowledged.
+     * Refuses a volume that has data although it should be empty, or is empty although it should have data. Only an
+     * operator can resolve that. Data on a new volume may be another cluster's, and a join would overwrite it. A member
+     * without data may lack a mount, and would return without the writes that it has acknowledged.
      */
     private static Optional<String> checkData(VolumeState state, boolean hasData, boolean mayAdopt) {
         String unknownData = "the volume holds data of unknown origin; pass --adopt only for a running cluster that was"

@@ -53,14 +53,17 @@ record VolumeState(
         /** An operator has run {@code rollcall volume recover} on this volume, and no check has passed since. */
         FORCING,
         MEMBER,
-        /** Another process was running as this node. */
+        /** Another process was running as this node, so either this volume or that process's volume is a copy. */
         COPY,
         /** The node's key was replaced or revoked. */
         LOCKED_OUT,
         /** A reset or a recovery has ended the epoch. */
         ENDED;
 
-        /** Returns whether the data may hold acknowledged writes, so that only an operator may give it up. */
+        /**
+         * Returns whether the server's data may hold acknowledged writes in this phase. If so, the supervisor never
+         * moves the data aside unless an operator requests it.
+         */
         boolean keepsData() {
             return this != NEW && this != BOOTSTRAPPING && this != JOINING;
         }
@@ -68,18 +71,24 @@ record VolumeState(
 
     enum Mark {
         /**
-         * The node has published its position for a recovery. Until it is ready again, its server must not restore its
-         * old quorum, which would compete with the recovered cluster.
+         * The node has published how recent its data is, for a {@link Recovery}. Until the node is ready again, its
+         * server must not form a quorum with its former peers, because that would be a second cluster next to the
+         * recovered one.
          */
         OFFERED,
         /**
-         * The server may start only while the gateway is reachable. The gateway has shown a reason not to start, or the
-         * node's address has changed, and only the gateway can show that starting is safe.
+         * The server may start only while the gateway is reachable. This mark is set when the gateway has shown a
+         * reason not to start, or when the node's address has changed, which could mean that the volume is a copy.
          */
         NEEDS_GATEWAY,
-        /** An operator has given up the node's earlier data. */
+        /**
+         * An operator has run {@code rollcall volume rejoin}, so the data directory is known to be empty on purpose.
+         */
         EMPTIED,
-        /** The cluster was adopted, and keeps its own certificates or plain text. */
+        /**
+         * The cluster was formed without Rollcall, so it has no {@link ClusterCa}. It uses its own certificates or
+         * plain text.
+         */
         WITHOUT_CA
     }
 
